@@ -3654,6 +3654,45 @@ components:
         - cause
         - text
       type: object
+    JournalAnswer:
+      properties:
+        alone:
+          description: The call would fail, or would delay the others. Repeat it as the only call of a request.
+          type: boolean
+        open:
+          $ref: "#/components/schemas/OpenJournalResponse"
+        record:
+          $ref: "#/components/schemas/RecordResultResponse"
+      type: object
+    JournalBatchRequest:
+      properties:
+        calls:
+          description: Each has either open or record. Their order is not significant.
+          items:
+            $ref: "#/components/schemas/JournalCall"
+          maxItems: 64
+          minItems: 1
+          type: array
+      required:
+        - calls
+      type: object
+    JournalBatchResponse:
+      properties:
+        results:
+          description: One for each call, in the same order.
+          items:
+            $ref: "#/components/schemas/JournalAnswer"
+          type: array
+      required:
+        - results
+      type: object
+    JournalCall:
+      properties:
+        open:
+          $ref: "#/components/schemas/OpenJournalRequest"
+        record:
+          $ref: "#/components/schemas/RecordResultRequest"
+      type: object
     JournalEntry:
       properties:
         call:
@@ -21979,6 +22018,134 @@ paths:
       security:
         - token: []
       summary: Wait for a time, a signal or children
+      tags:
+        - jobs
+      x-access-level: read-write
+  /api/v1/journal/batch:
+    post:
+      description: The calls are those of /api/v1/journal/open and /api/v1/journal/record, and they commit together. A request with one call waits and fails as those routes do. Among several, a call that would wait or fail has the result alone, and the others go on. Returns 409 without the lease. The request is safe to retry.
+      operationId: apply-journal-calls
+      requestBody:
+        content:
+          application/json:
+            example:
+              calls:
+                - record:
+                    partitionId: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+                    offset: 1090
+                    leaseId: 01890a5d-ac96-7000-8000-7d9f3b1e4a52
+                    name: charge
+                    value:
+                      receipt: 4711
+            schema:
+              $ref: "#/components/schemas/JournalBatchRequest"
+        description: The leased job, and what its function has called.
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                results:
+                  - record:
+                      canceled: false
+              schema:
+                $ref: "#/components/schemas/JournalBatchResponse"
+          description: The answer to each call.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "409":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-409"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Conflict
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Open journals and record steps for several jobs
       tags:
         - jobs
       x-access-level: read-write

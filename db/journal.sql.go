@@ -62,6 +62,20 @@ func (q *Queries) AwaitEntry(ctx context.Context, arg AwaitEntryParams) ([]byte,
 	return log_await_entry_v1, err
 }
 
+const callJournals = `-- name: CallJournals :one
+SELECT queen.log_call_journals_v1(
+    p_calls => $1::json,
+    p_tenant_id => $2::uuid)
+`
+
+// CallJournals opens journals and records steps for several jobs, and returns an answer for each call.
+func (q *Queries) CallJournals(ctx context.Context, calls []byte, tenantID uuid.UUID) ([]byte, error) {
+	row := q.db.QueryRow(ctx, callJournals, calls, tenantID)
+	var log_call_journals_v1 []byte
+	err := row.Scan(&log_call_journals_v1)
+	return log_call_journals_v1, err
+}
+
 const checkJobsStep = `-- name: CheckJobsStep :one
 SELECT worked, done FROM queen.log_check_jobs_step_v1(p_max_rows => $1::integer)
 `

@@ -36,6 +36,8 @@ type Querier interface {
 	ApplyTimers(ctx context.Context, arg ApplyTimersParams) ([]TimerResultRow, error)
 	// AwaitEntry begins a wait of a leased job, or records how it has ended.
 	AwaitEntry(ctx context.Context, arg AwaitEntryParams) ([]byte, error)
+	// CallJournals opens journals and records steps for several jobs, and returns an answer for each call.
+	CallJournals(ctx context.Context, calls []byte, tenantID uuid.UUID) ([]byte, error)
 	// CancelJob cancels a job for one group or for all, and returns its status.
 	CancelJob(ctx context.Context, arg CancelJobParams) (JobRow, error)
 	// CancelJobsStep cancels the next jobs that match Filter, or only counts them.

@@ -132,6 +132,29 @@ type RecordResultResponse struct {
 	Canceled     bool          `json:"canceled" required:"false" doc:"Whether the job has been canceled."`
 }
 
+// JournalCall has exactly one of its members.
+type JournalCall struct {
+	Open   *OpenJournalRequest  `json:"open,omitempty"`
+	Record *RecordResultRequest `json:"record,omitempty"`
+}
+
+// JournalBatchRequest has calls of one or more jobs.
+type JournalBatchRequest struct {
+	Calls []JournalCall `json:"calls" nullable:"false" minItems:"1" maxItems:"64" doc:"Each has either open or record. Their order is not significant."`
+}
+
+// JournalAnswer has exactly one of its members.
+type JournalAnswer struct {
+	Open   *OpenJournalResponse  `json:"open,omitempty"`
+	Record *RecordResultResponse `json:"record,omitempty"`
+	Alone  bool                  `json:"alone,omitempty" doc:"The call would fail, or would delay the others. Repeat it as the only call of a request."`
+}
+
+// JournalBatchResponse answers a JournalBatchRequest.
+type JournalBatchResponse struct {
+	Results []JournalAnswer `json:"results" nullable:"false" doc:"One for each call, in the same order."`
+}
+
 // SpawnRequest enqueues a chunk of a job's children.
 type SpawnRequest struct {
 	JobLease

@@ -43,6 +43,12 @@ SELECT queen.log_open_journal_v1(
     p_group => sqlc.narg('consumer_group')::text,
     p_tenant_id => @tenant_id::uuid);
 
+-- name: CallJournals :one
+-- CallJournals opens journals and records steps for several jobs, and returns an answer for each call.
+SELECT queen.log_call_journals_v1(
+    p_calls => @calls::json,
+    p_tenant_id => @tenant_id::uuid);
+
 -- name: StoreResult :one
 -- StoreResult records the result or an error of a step for a server, and returns the earlier entry if there is one.
 SELECT queen.log_record_result_v1(

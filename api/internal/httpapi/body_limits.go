@@ -18,7 +18,7 @@ const (
 	escapeFactor = 6
 )
 
-// A valueLimit is the limit of the only member of a body that can be any JSON value.
+// A valueLimit is the limit of the only member of a body that can be any JSON value. In a list, all of them share it and maxScalarBytes.
 type valueLimit struct {
 	member string
 	bytes  int
@@ -27,12 +27,13 @@ type valueLimit struct {
 // valueLimits returns the limits by the id of their operation. The handlers check them exactly.
 func (c Config) valueLimits() map[string]valueLimit {
 	return map[string]valueLimit{
-		"record-result": {"value", maxJournalValue},
-		"signal-job":    {"value", maxJournalValue},
-		"set-output":    {"output", consume.MaxOutput},
-		"set-progress":  {"progress", consume.MaxOutput},
-		"set-schedule":  {"payload", c.MaxScheduleBytes},
-		"put-kv":        {"value", c.MaxKVValueBytes},
+		"apply-journal-calls": {"value", maxJournalValue},
+		"record-result":       {"value", maxJournalValue},
+		"signal-job":          {"value", maxJournalValue},
+		"set-output":          {"output", consume.MaxOutput},
+		"set-progress":        {"progress", consume.MaxOutput},
+		"set-schedule":        {"payload", c.MaxScheduleBytes},
+		"put-kv":              {"value", c.MaxKVValueBytes},
 	}
 }
 

@@ -21,6 +21,7 @@ func TestABodyIsRefusedBeforeItIsReadWhole(t *testing.T) {
 	large := strings.Repeat("x", 60<<20)
 	for _, c := range [][4]string{
 		{"POST", "journal/record", "value", "value"},
+		{"POST", "journal/batch", "value", "value"},
 		{"POST", "jobs/x/signals", "value", "value"},
 		{"POST", "outputs", "output", "output"},
 		{"POST", "progress", "progress", "progress"},

@@ -94,25 +94,32 @@ func checkReference(reference string, texts ...named) (queue string, err error) 
 	return queue, nil
 }
 
-// storeValue checks the value of a step or signal, and calls store with it, or with its envelope if the queue is encrypted.
-func (h *journalHandler) storeValue(ctx context.Context, kind, name string, value json.RawMessage, encrypted bool,
-	store func(context.Context, db.Querier, []byte) (existed bool, err error)) error {
-	stored := "null"
+// sealValue checks the value of a step or signal, and returns the text to store: the value, or its envelope if the queue is encrypted.
+func (h *journalHandler) sealValue(ctx context.Context, kind, name string, value json.RawMessage, encrypted bool) (string, error) {
 	switch {
-	case len(value) == 0 || string(value) == stored:
+	case len(value) == 0 || string(value) == "null":
+		return "null", nil
 	case len(value) > maxJournalValue:
 		tooLarge := wire.NewError(http.StatusRequestEntityTooLarge, "", fmt.Sprintf("the value of %s %s is larger than 1 MiB", kind, codec.AppendText(nil, name)))
 		tooLarge.Invalid = "value"
-		return tooLarge
+		return "", tooLarge
 	case !codec.IsPayload(value):
-		return wire.BadField("value", "is nested too deeply")
+		return "", wire.BadField("value", "is nested too deeply")
 	case encrypted && !h.keyring.HasKey():
-		return h.keyring.RequireKey()
-	default:
-		stored = h.keyring.For(auth.Tenant(ctx)).Prepare(string(value), encrypted)
+		return "", h.keyring.RequireKey()
+	}
+	return h.keyring.For(auth.Tenant(ctx)).Prepare(string(value), encrypted), nil
+}
+
+// storeValue calls store with the result of sealValue.
+func (h *journalHandler) storeValue(ctx context.Context, kind, name string, value json.RawMessage, encrypted bool,
+	store func(context.Context, db.Querier, []byte) (existed bool, err error)) error {
+	stored, err := h.sealValue(ctx, kind, name, value, encrypted)
+	if err != nil {
+		return err
 	}
 	var existed bool
-	err := h.pool.WriteLocally(ctx, func(ctx context.Context, q db.Querier) (err error) {
+	err = h.pool.WriteLocally(ctx, func(ctx context.Context, q db.Querier) (err error) {
 		existed, err = store(ctx, q, []byte(stored))
 		return err
 	})

@@ -53,6 +53,12 @@ func (h *journalWorkerHandler) register(api *router) {
 		"The first result or final error of a step counts, and gives the job all of its attempts again. A job can have 10000 entries, with 16 MiB of values in all.",
 		wire.RecordResultRequest{JobLease: lease, Name: exampleStep.Name, Value: exampleStep.Value},
 		jsonReply[wire.RecordResultResponse](api, "The step has a result.", wire.RecordResultResponse{Earlier: &exampleStep})), h.record)
+	route(api, auth.ReadWrite, operation("apply-journal-calls", "batch", "Open journals and record steps for several jobs",
+		"The calls are those of /api/v1/journal/open and /api/v1/journal/record, and they commit together. A request with one call "+
+			"waits and fails as those routes do. Among several, a call that would wait or fail has the result alone, and the others go on.",
+		wire.JournalBatchRequest{Calls: []wire.JournalCall{{Record: &wire.RecordResultRequest{JobLease: lease, Name: exampleStep.Name, Value: exampleStep.Value}}}},
+		jsonReply[wire.JournalBatchResponse](api, "The answer to each call.",
+			wire.JournalBatchResponse{Results: []wire.JournalAnswer{{Record: &wire.RecordResultResponse{}}}})), h.batch)
 	route(api, auth.ReadWrite, operation("spawn-jobs", "spawn", "Enqueue children of a job",
 		"If an earlier lease has not finished the spawn, each of its children stands for one equal item of this lease.",
 		wire.SpawnRequest{JobLease: lease, Name: "pages", Queue: "pages", Last: true, Jobs: []wire.NewJob{{Payload: json.RawMessage(`{"page":1}`)}}},
@@ -114,14 +120,32 @@ func (h *journalWorkerHandler) open(ctx context.Context, in *openJournalInput) (
 	if err != nil {
 		return nil, err
 	}
-	for _, entries := range [][]wire.JournalEntry{reply.Body.Entries, reply.Body.Retrying} {
+	return reply, h.openEntries(ctx, &reply.Body)
+}
+
+// openEntries calls openEntry for each entry of a journal.
+func (h *journalWorkerHandler) openEntries(ctx context.Context, journal *wire.OpenJournalResponse) error {
+	for _, entries := range [][]wire.JournalEntry{journal.Entries, journal.Retrying} {
 		for i := range entries {
 			if err := h.openEntry(ctx, &entries[i]); err != nil {
-				return nil, err
+				return err
 			}
 		}
 	}
-	return reply, nil
+	return nil
+}
+
+// sealError returns the error of a step and its type as they are stored. Either may be nil.
+func (h *journalWorkerHandler) sealError(ctx context.Context, step *wire.RecordResultRequest, encrypted bool) (text, errorType *string, err error) {
+	errorType = codec.NilIfEmpty(codec.EscapeNUL(codec.Deref(step.ErrorType)))
+	if step.Error == nil {
+		return nil, errorType, nil
+	}
+	escaped := codec.EscapeNUL(*step.Error)
+	if !encrypted {
+		return &escaped, errorType, nil
+	}
+	return new(h.keyring.For(auth.Tenant(ctx)).EncryptError(escaped, "")), errorType, h.keyring.RequireKey() // replays need the text
 }
 
 func (h *journalWorkerHandler) record(ctx context.Context, in *recordResultInput) (*typedReply[wire.RecordResultResponse], error) {
@@ -132,17 +156,12 @@ func (h *journalWorkerHandler) record(ctx context.Context, in *recordResultInput
 	}
 	args := db.StoreResultParams{
 		PartitionID: partition, MessageOffset: body.Offset, LeaseID: body.LeaseID, ConsumerGroup: group, TenantID: auth.Tenant(ctx), Name: body.Name,
-		ErrorType: codec.NilIfEmpty(codec.EscapeNUL(codec.Deref(body.ErrorType))), MayRetry: body.MayRetry, RetryLimit: body.RetryLimit,
-		CallNumber: body.Call,
+		MayRetry: body.MayRetry, RetryLimit: body.RetryLimit, CallNumber: body.Call,
 	}
 	var response wire.RecordResultResponse
 	encrypted, err := h.keyring.EncryptedPartitions(ctx, args.TenantID, []uuid.UUID{partition})
-	if body.Error != nil {
-		args.Error = new(codec.EscapeNUL(*body.Error))
-	}
-	if body.Error != nil && encrypted[partition] {
-		*args.Error = h.keyring.For(args.TenantID).EncryptError(*args.Error, "")
-		err = h.keyring.RequireKey() // replays need the text
+	if err == nil {
+		args.Error, args.ErrorType, err = h.sealError(ctx, body, encrypted[partition])
 	}
 	if err == nil {
 		err = h.storeValue(ctx, "step", args.Name, body.Value, encrypted[partition], func(ctx context.Context, q db.Querier, value []byte) (bool, error) {

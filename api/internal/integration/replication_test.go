@@ -30,11 +30,14 @@ func TestNoSuccessBeforeReplication(t *testing.T) {
 	rs := newReplicaSet(t)
 	impatient := apitest.NewServerOn(t, rs.DB, func(c *api.Config) { c.AcquireTimeout = time.Second })
 	spooling := apitest.NewServerOn(t, rs.DB, func(c *api.Config) { c.BufferDir = t.TempDir() })
-	for _, queue := range []string{"acked", "deleted", "popped"} {
+	for _, queue := range []string{"acked", "deleted", "popped", "steps"} {
 		rs.PushOne(queue, "p", "0")
 	}
 	m := rs.Pop("acked", "").Messages[0]
+	job := rs.Pop("steps", "").Messages[0]
+	step := fmt.Sprintf(`{"record":{"partitionId":%q,"offset":0,"leaseId":%q,"name":"a"}}`, job.PartitionID, job.LeaseID)
 	writes := [][3]string{
+		{"POST", "/api/v1/journal/batch", `{"calls":[` + step + "," + step + `]}`},
 		{"POST", "/api/v1/push", `{"items":[{"queue":"q","payload":1,"transactionId":"a"}]}`},
 		{"POST", "/api/v1/transaction", `{"operations":[{"type":"push","queue":"t","payload":2,"transactionId":"b"}]}`},
 		{"POST", "/api/v1/lease/" + m.LeaseID + "/extend", `{"seconds":900}`},

@@ -236,11 +236,13 @@ var routeBodies = map[string]string{
 	"signal-job":          `{"name":"go"}`,
 	"open-journal":        `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}"}`,
 	"record-result":       `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}","name":"a"}`,
-	"spawn-jobs":          `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}","name":"a","queue":"{queue}","position":0,"jobs":[{"payload":1}]}`,
-	"await-entry":         `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}","kind":"signal_wait","name":"a"}`,
-	"reopen-entry":        `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}","kind":"signal_wait","name":"a"}`,
-	"refuse-job":          `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}","error":"why","rolloutSeconds":600}`,
-	"list-cancellations":  `{"consumerGroup":"{group}","ranges":[{"partitionId":"{partitionId}","firstOffset":0,"lastOffset":9}]}`,
+	"apply-journal-calls": `{"calls":[{"open":{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}"}},
+		{"record":{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}","name":"b","call":1}}]}`,
+	"spawn-jobs":         `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}","name":"a","queue":"{queue}","position":0,"jobs":[{"payload":1}]}`,
+	"await-entry":        `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}","kind":"signal_wait","name":"a"}`,
+	"reopen-entry":       `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}","kind":"signal_wait","name":"a"}`,
+	"refuse-job":         `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}","error":"why","rolloutSeconds":600}`,
+	"list-cancellations": `{"consumerGroup":"{group}","ranges":[{"partitionId":"{partitionId}","firstOffset":0,"lastOffset":9}]}`,
 }
 
 // routeParameters holds values for the query parameters that select objects.

@@ -129,6 +129,8 @@ var resultMarks = map[string]string{
 
 	"POST /api/v1/journal/await": "entry",
 
+	"POST /api/v1/journal/batch": "results",
+
 	"POST /api/v1/journal/open": "journalId entries",
 
 	"POST /api/v1/journal/record": "canceled earlier failure lastAttempt",

@@ -100,6 +100,9 @@ var journalHistory = []historyTopic{{
 		{name: "finish_step_v2", sql: `SELECT queen.begin_step_v1(p.id, p.at, p.lease, 'third'), queen.finish_step_v2(p.id, p.at, p.lease, 'third', '1', 3) FROM parent p`},
 		{name: "log_record_result_v1", sql: `SELECT queen.log_record_result_v1(p.id, p.at, p.lease, '1', '1') FROM parent p`},
 		{name: "log_open_journal_v1, one step", sql: `SELECT queen.log_open_journal_v1(p.id, p.at, p.lease, p_step => '1') FROM parent p`},
+		{name: "log_call_journals_v1", sql: `SELECT queen.log_call_journals_v1(json_build_array(c || '{"action": "record", "name": "shared"}')),
+				queen.log_call_journals_v1(json_build_array(c || '{"action": "open", "name": "1"}', c || '{"action": "record", "name": "1"}'))
+			FROM parent p, jsonb_build_object('partition_id', p.id, 'offset', p.at, 'lease_id', p.lease, 'value', '1', 'call_number', 1) c`},
 		{name: "log_await_entry_v1", sql: `SELECT queen.log_await_entry_v1(p.id, p.at, p.lease, 'signal_wait', 'go', 0, 0),
 			queen.log_reopen_entry_v1(p.id, p.at, p.lease, 'signal_wait', 'go') FROM parent p`},
 		{name: "log_spawn_jobs_v1", sql: `SELECT queen.log_spawn_jobs_v1(p.id, p.at, p.lease, 'parts', s.items, true, 'child', '{1}', '[{}]', '{new}')

@@ -58,7 +58,7 @@ DO $$
 DECLARE
     v_function regproc;
 BEGIN
-    FOREACH v_function IN ARRAY '{_append_job,_append_one,_append_pooled,_common_number,_is_plain,_complete_one}'::regproc[] LOOP
+    FOREACH v_function IN ARRAY '{_append_job,_append_one,_append_pooled,_common_number,_is_plain,_complete_one,_store_usual_results}'::regproc[] LOOP
         EXECUTE format('CREATE OR REPLACE FUNCTION queen.%s(%s) RETURNS %s RETURN %s', v_function,
             pg_get_function_arguments(v_function), pg_get_function_result(v_function),
             CASE v_function WHEN '_is_plain'::regproc THEN 'false' ELSE 'NULL::' || pg_get_function_result(v_function) END);
@@ -293,6 +293,77 @@ func TestShortPathsAgreeWithTheGeneralCode(t *testing.T) {
 	})
 }
 
+// journalJobs leases jobs with steps, and gives each one reason why the short path must decline it, except for those named usual.
+const journalJobs = `
+SELECT define_job_queue_v1('steps', '{"retryBackoffMs": 0}'), define_job_queue_v1('last', '{"retryLimit": 0}'),
+	define_job_queue_v1('ordered', '{"ordered": true}'), define_job_queue_v1(q) FROM unnest('{secret,deleted,new}'::text[]) q;
+CREATE TEMP TABLE held AS
+SELECT name, queue, NULL::uuid AS id, NULL::bigint AS at, NULL::text AS lease, NULL::text AS reference FROM (
+	SELECT n, 'steps' FROM unnest('{usual,usual too,lost,retried,expired,failed,canceled,redriven,hundred,long,large}'::text[]) n
+	UNION ALL VALUES ('usual last', 'last'), ('ordered', 'ordered'), ('secret', 'secret'), ('deleted', 'deleted'), ('new', 'new')) j (name, queue);
+CREATE PROCEDURE pg_temp.lease(p_name text) LANGUAGE sql AS $$
+	UPDATE held h SET (id, at, lease, reference) = (
+		SELECT p.partition_id, p."offset", p.lease_id, reference_v1(h.queue, p.partition, p.transaction_id, p."offset") FROM pop_v2(h.queue) p)
+	WHERE h.name = p_name
+$$;
+DO $$
+DECLARE
+    h held;
+BEGIN
+    FOR h IN SELECT * FROM held ORDER BY name LOOP
+        PERFORM enqueue_v1(h.queue, '1', h.name, h.name);
+        CALL pg_temp.lease(h.name);
+    END LOOP;
+END $$;
+SELECT record_result_v1(id, at, lease, 'earlier', '1'), log_record_result_v1(id, at, lease, 'retrying', 'null', 'busy', p_may_retry => true, p_retry_limit => 9)
+FROM held WHERE name NOT IN ('new', 'usual too') ORDER BY name;
+SELECT ack_v1(id, '{redriven}', lease, NULL, 'dlq') FROM held WHERE name = 'redriven';
+SELECT redrive_job_v1(reference) FROM held WHERE name = 'redriven';
+CALL pg_temp.lease('redriven');
+SELECT cancel_job_v2(reference) FROM held WHERE name = 'canceled';
+UPDATE held SET lease = (SELECT lease FROM held WHERE name = 'usual') WHERE name = 'lost';
+UPDATE log_open_messages m SET attempts = 1 + (h.name = 'retried')::int, expiries = (h.name = 'expired')::int,
+	last_error = CASE WHEN h.name = 'failed' THEN 'busy' END FROM held h WHERE m.partition_id = h.id;
+UPDATE job_journal e SET position = CASE h.name WHEN 'hundred' THEN 100 WHEN 'long' THEN 10001 ELSE 2 END,
+	total_bytes = CASE h.name WHEN 'large' THEN 16777216 ELSE 0 END FROM held h WHERE e.partition_id = h.id AND e.name = 'retrying';
+UPDATE job_journal e SET value = repeat('1', 50) FROM held h WHERE e.partition_id = h.id AND e.name = 'earlier';
+UPDATE queues SET encryption_enabled = name = 'secret', deleted_at = CASE WHEN name = 'deleted' THEN now() END`
+
+// The drawn operations would rarely meet a job with steps in each of its states, so this test makes each kind of call for all of them.
+func TestShortPathOfJournalsAgreesWithTheGeneralCode(t *testing.T) {
+	t.Parallel()
+	short, general := newTwin(t), newTwin(t, withoutShortPaths)
+	now := time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
+	compare := func(sql string) (want, got twinOutcome) {
+		want, got = general.run(now, sql), short.run(now, sql)
+		require.NotNil(t, want.rows, "the statement has failed: %s", want.results[len(want.results)-1])
+		require.Equal(t, want.results, got.results, sql)
+		// Unlike those of an outcome, these rows include what subtransactions have written.
+		wantRows, gotRows := general.set(general.tables, true), short.set(short.tables, true)
+		require.Equal(t, rowsOnlyIn(wantRows, gotRows), rowsOnlyIn(gotRows, wantRows), sql)
+		return want, got
+	}
+	// call makes one call for each row of from, with further members.
+	call := func(members, from, tenant string) (want, got twinOutcome) {
+		return compare(fmt.Sprintf(`SELECT log_call_journals_v1(json_agg(jsonb_build_object('action', 'record', 'partition_id', id, 'offset', at,
+			'lease_id', lease, 'name', 'unused', 'value', '{"b": 1.0, "a": "é"}', 'call_number', 7) || jsonb_build_object(%s) ORDER BY name), %s) FROM %s`,
+			members, tenant, from))
+	}
+	compare(journalJobs)
+	want, got := call(`'name', 'first'`, `held WHERE name LIKE 'usual%'`, "NULL")
+	require.True(t, want.called["_store_step"] && !got.called["_store_step"], "the short path stores the usual results")
+	call(`'name', 'of another tenant'`, "held", "'00000000-0000-0000-0000-000000000002'")
+	call(`'name', 'in each state'`, "held", "NULL")
+	call(`'name', 'twice' || i`, "held, generate_series(1, 2) i", "NULL")
+	for _, members := range []string{
+		`'name', 'earlier'`, `'name', 'retrying'`, `'name', ''`, `'name', E'\t'`, `'name', NULL`, `'consumer_group', 'other'`, `'action', 'open'`,
+		`'value', NULL`, `'value', '{'`, `'value', '"\ud800"'`, `'call_number', 1000001`, `'call_number', 0, 'name', 'unnumbered'`,
+		`'error', 'no', 'name', 'failed'`, `'value', repeat('1', 16385), 'name', 'large'`,
+	} {
+		call(members, "held", "NULL")
+	}
+}
+
 var variablePattern = regexp.MustCompile(`\$[a-z]+`)
 
 // fillVariables usually takes the queue, partition and group from subject, and draws the other values.
@@ -380,7 +451,7 @@ func (w *twin) run(now time.Time, sql string) (o twinOutcome) {
 	} else {
 		require.NoError(w.t, err, sql)
 		o.rows = w.set(w.tables, false)
-		o.called = w.set(`SELECT f FROM unnest('{_append,_lock_pooled,_store_jobs,_push_spread,_scan_queue,_scan_list,_deliver,_advance_cursors,_open_messages}'::text[]) f
+		o.called = w.set(`SELECT f FROM unnest('{_append,_lock_pooled,_store_jobs,_push_spread,_scan_queue,_scan_list,_deliver,_advance_cursors,_open_messages,_store_step}'::text[]) f
 			WHERE pg_stat_get_xact_function_calls(f::regproc) > 0`)
 	}
 	w.exec("COMMIT")

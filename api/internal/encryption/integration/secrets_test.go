@@ -61,12 +61,14 @@ var markedRequests = map[string][]string{
 	"POST /api/v1/timers":  {`[{"op":"schedule","queue":"QUEUE","timerKey":"k","delayMs":0,"payload":"BASE64"}]`},
 	"POST /api/v1/transaction": {`{"operations":[{"type":"push","items":[{"queue":"QUEUE","payload":MARK}]}]}`,
 		`{"timers":[{"op":"schedule","queue":"QUEUE","timerKey":"k","delayMs":0,"payload":"BASE64"}]}`},
-	"PUT /api/v1/schedules/{queue}/{name}":  {`{"cron":"@daily","payload":MARK,"unique":true}`, `{"cron":"@daily","payload":MARK,"applyDefinition":true}`},
-	"POST /streams/v1/cycle":                {`{"query_id":"QUERY","partition_id":"PARTITION","push_items":[{"queue":"QUEUE","payload":MARK}]}`},
-	"POST /api/v1/outputs":                  {`{HELD,"output":MARK}`},
-	"POST /api/v1/progress":                 {`{HELD,"progress":MARK}`},
-	"POST /api/v1/ack/outputs":              {`{"acknowledgments":[{HELD,"output":MARK}]}`},
-	"POST /api/v1/journal/record":           {`{HELD,"name":"a","value":MARK}`, `{HELD,"name":"a","error":MARK}`},
+	"PUT /api/v1/schedules/{queue}/{name}": {`{"cron":"@daily","payload":MARK,"unique":true}`, `{"cron":"@daily","payload":MARK,"applyDefinition":true}`},
+	"POST /streams/v1/cycle":               {`{"query_id":"QUERY","partition_id":"PARTITION","push_items":[{"queue":"QUEUE","payload":MARK}]}`},
+	"POST /api/v1/outputs":                 {`{HELD,"output":MARK}`},
+	"POST /api/v1/progress":                {`{HELD,"progress":MARK}`},
+	"POST /api/v1/ack/outputs":             {`{"acknowledgments":[{HELD,"output":MARK}]}`},
+	"POST /api/v1/journal/record":          {`{HELD,"name":"a","value":MARK}`, `{HELD,"name":"a","error":MARK}`},
+	"POST /api/v1/journal/batch": {`{"calls":[{"record":{HELD,"name":"a","value":MARK}}]}`,
+		`{"calls":[{"record":{HELD,"name":"a","value":MARK}},{"record":{HELD,"name":"b","error":MARK}}]}`},
 	"POST /api/v1/journal/spawn":            {`{HELD,"name":"a","queue":"QUEUE","position":0,"jobs":[{"payload":MARK,"unique":true},{"payload":1}],"items":[null,MARK]}`},
 	"POST /api/v1/jobs/{reference}/signals": {`{"name":"go","value":MARK}`},
 }
@@ -114,7 +116,11 @@ func TestNoPlaintextOfAnEncryptedTaskReachesPostgreSQL(t *testing.T) {
 				"HELD", fmt.Sprintf(`"partitionId":%q,"leaseId":%q,"offset":0`, held.PartitionID, held.LeaseID))
 			method, path, _ := strings.Cut(fill.Replace(route), " ")
 			require.NoError(t, keyless.Pause.Read(t.Context()))
-			if path != "/api/v1/ack/outputs" { // that would complete the job without its output
+			switch {
+			case path == "/api/v1/ack/outputs": // that would complete the job without its output
+			case strings.Count(body, `{"record"`) > 1:
+				require.JSONEq(t, `{"results":[{"alone":true},{"alone":true}]}`, string(keyless.Post(path, fill.Replace(body)).Body))
+			default:
 				require.Equal(t, 503, keyless.Send(method, path, fill.Replace(body)).Status, route)
 			}
 			ts.Do(method, path, fill.Replace(body))

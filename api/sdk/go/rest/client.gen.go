@@ -3324,6 +3324,32 @@ type JobWait struct {
 	Until *time.Time `json:"until,omitempty"`
 }
 
+// JournalAnswer defines model for JournalAnswer.
+type JournalAnswer struct {
+	// Alone The call would fail, or would delay the others. Repeat it as the only call of a request.
+	Alone  *bool                 `json:"alone,omitempty"`
+	Open   *OpenJournalResponse  `json:"open,omitempty"`
+	Record *RecordResultResponse `json:"record,omitempty"`
+}
+
+// JournalBatchRequest defines model for JournalBatchRequest.
+type JournalBatchRequest struct {
+	// Calls Each has either open or record. Their order is not significant.
+	Calls []JournalCall `json:"calls"`
+}
+
+// JournalBatchResponse defines model for JournalBatchResponse.
+type JournalBatchResponse struct {
+	// Results One for each call, in the same order.
+	Results []JournalAnswer `json:"results"`
+}
+
+// JournalCall defines model for JournalCall.
+type JournalCall struct {
+	Open   *OpenJournalRequest  `json:"open,omitempty"`
+	Record *RecordResultRequest `json:"record,omitempty"`
+}
+
 // JournalEntry defines model for JournalEntry.
 type JournalEntry struct {
 	// Call Orders the steps, waits and spawns as the job's function has called them. A signal has none.
@@ -10354,6 +10380,9 @@ type SignalJobJSONRequestBody = SignalRequest
 // AwaitEntryJSONRequestBody defines body for AwaitEntry for application/json ContentType.
 type AwaitEntryJSONRequestBody = AwaitRequest
 
+// ApplyJournalCallsJSONRequestBody defines body for ApplyJournalCalls for application/json ContentType.
+type ApplyJournalCallsJSONRequestBody = JournalBatchRequest
+
 // OpenJournalJSONRequestBody defines body for OpenJournal for application/json ContentType.
 type OpenJournalJSONRequestBody = OpenJournalRequest
 
@@ -11552,6 +11581,24 @@ type ClientInterface interface {
 	//
 	// Corresponds with POST /api/v1/journal/await (the `AwaitEntry` operationId).
 	AwaitEntry(ctx context.Context, body AwaitEntryJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ApplyJournalCallsWithBody Open journals and record steps for several jobs
+	//
+	// The calls are those of /api/v1/journal/open and /api/v1/journal/record, and they commit together. A request with one call waits and fails as those routes do. Among several, a call that would wait or fail has the result alone, and the others go on. Returns 409 without the lease. The request is safe to retry.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /api/v1/journal/batch (the `ApplyJournalCalls` operationId).
+	ApplyJournalCallsWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ApplyJournalCalls Open journals and record steps for several jobs
+	//
+	// The calls are those of /api/v1/journal/open and /api/v1/journal/record, and they commit together. A request with one call waits and fails as those routes do. Among several, a call that would wait or fail has the result alone, and the others go on. Returns 409 without the lease. The request is safe to retry.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /api/v1/journal/batch (the `ApplyJournalCalls` operationId).
+	ApplyJournalCalls(ctx context.Context, body ApplyJournalCallsJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// OpenJournalWithBody Get the entries that a job replays
 	//
@@ -14287,6 +14334,44 @@ func (c *Client) AwaitEntryWithBody(ctx context.Context, contentType string, bod
 // Corresponds with POST /api/v1/journal/await (the `AwaitEntry` operationId).
 func (c *Client) AwaitEntry(ctx context.Context, body AwaitEntryJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
 	req, err := NewAwaitEntryRequest(c.Server, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ApplyJournalCallsWithBody Open journals and record steps for several jobs
+//
+// The calls are those of /api/v1/journal/open and /api/v1/journal/record, and they commit together. A request with one call waits and fails as those routes do. Among several, a call that would wait or fail has the result alone, and the others go on. Returns 409 without the lease. The request is safe to retry.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /api/v1/journal/batch (the `ApplyJournalCalls` operationId).
+func (c *Client) ApplyJournalCallsWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewApplyJournalCallsRequestWithBody(c.Server, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ApplyJournalCalls Open journals and record steps for several jobs
+//
+// The calls are those of /api/v1/journal/open and /api/v1/journal/record, and they commit together. A request with one call waits and fails as those routes do. Among several, a call that would wait or fail has the result alone, and the others go on. Returns 409 without the lease. The request is safe to retry.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /api/v1/journal/batch (the `ApplyJournalCalls` operationId).
+func (c *Client) ApplyJournalCalls(ctx context.Context, body ApplyJournalCallsJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewApplyJournalCallsRequest(c.Server, body)
 	if err != nil {
 		return nil, err
 	}
@@ -21219,6 +21304,46 @@ func NewAwaitEntryRequestWithBody(server string, contentType string, body io.Rea
 	}
 
 	operationPath := "/api/v1/journal/await"
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
+// NewApplyJournalCallsRequest calls the generic ApplyJournalCalls builder with application/json body
+func NewApplyJournalCallsRequest(server string, body ApplyJournalCallsJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := runtime.JSONMarshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewApplyJournalCallsRequestWithBody(server, "application/json", bodyReader)
+}
+
+// NewApplyJournalCallsRequestWithBody constructs an http.Request for the ApplyJournalCalls method, with any body, and a specified content type
+func NewApplyJournalCallsRequestWithBody(server string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := "/api/v1/journal/batch"
 	if operationPath[0] == '/' {
 		operationPath = "." + operationPath
 	}
@@ -28351,6 +28476,24 @@ type ClientWithResponsesInterface interface {
 	//
 	// Corresponds with POST /api/v1/journal/await (the `AwaitEntry` operationId).
 	AwaitEntryWithResponse(ctx context.Context, body AwaitEntryJSONRequestBody, reqEditors ...RequestEditorFn) (*AwaitEntryReply, error)
+
+	// ApplyJournalCallsWithBodyWithResponse Open journals and record steps for several jobs
+	//
+	// The calls are those of /api/v1/journal/open and /api/v1/journal/record, and they commit together. A request with one call waits and fails as those routes do. Among several, a call that would wait or fail has the result alone, and the others go on. Returns 409 without the lease. The request is safe to retry.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/journal/batch (the `ApplyJournalCalls` operationId).
+	ApplyJournalCallsWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*ApplyJournalCallsReply, error)
+
+	// ApplyJournalCallsWithResponse Open journals and record steps for several jobs
+	//
+	// The calls are those of /api/v1/journal/open and /api/v1/journal/record, and they commit together. A request with one call waits and fails as those routes do. Among several, a call that would wait or fail has the result alone, and the others go on. Returns 409 without the lease. The request is safe to retry.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/journal/batch (the `ApplyJournalCalls` operationId).
+	ApplyJournalCallsWithResponse(ctx context.Context, body ApplyJournalCallsJSONRequestBody, reqEditors ...RequestEditorFn) (*ApplyJournalCallsReply, error)
 
 	// OpenJournalWithBodyWithResponse Get the entries that a job replays
 	//
@@ -36435,6 +36578,124 @@ func (r AwaitEntryReply) StatusCode() int {
 
 // ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
 func (r AwaitEntryReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// ApplyJournalCallsReply429Headers the declared response headers of an HTTP 429 response for ApplyJournalCalls
+type ApplyJournalCallsReply429Headers struct {
+	RetryAfter *int
+}
+
+// ApplyJournalCallsReply503Headers the declared response headers of an HTTP 503 response for ApplyJournalCalls
+type ApplyJournalCallsReply503Headers struct {
+	RetryAfter *int
+}
+
+type ApplyJournalCallsReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *JournalBatchResponse
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON409 the response for an HTTP 409 `application/json` response
+	JSON409 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *ApplyJournalCallsReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *ApplyJournalCallsReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r ApplyJournalCallsReply) GetJSON200() *JournalBatchResponse {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r ApplyJournalCallsReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r ApplyJournalCallsReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r ApplyJournalCallsReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r ApplyJournalCallsReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON409 returns the response for an HTTP 409 `application/json` response
+func (r ApplyJournalCallsReply) GetJSON409() *Error {
+	return r.JSON409
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r ApplyJournalCallsReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r ApplyJournalCallsReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r ApplyJournalCallsReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r ApplyJournalCallsReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r ApplyJournalCallsReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r ApplyJournalCallsReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r ApplyJournalCallsReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r ApplyJournalCallsReply) ContentType() string {
 	if r.HTTPResponse != nil {
 		return r.HTTPResponse.Header.Get("Content-Type")
 	}
@@ -49143,6 +49404,36 @@ func (c *ClientWithResponses) AwaitEntryWithResponse(ctx context.Context, body A
 	return ParseAwaitEntryReply(rsp)
 }
 
+// ApplyJournalCallsWithBodyWithResponse Open journals and record steps for several jobs
+//
+// The calls are those of /api/v1/journal/open and /api/v1/journal/record, and they commit together. A request with one call waits and fails as those routes do. Among several, a call that would wait or fail has the result alone, and the others go on. Returns 409 without the lease. The request is safe to retry.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/journal/batch (the `ApplyJournalCalls` operationId).
+func (c *ClientWithResponses) ApplyJournalCallsWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*ApplyJournalCallsReply, error) {
+	rsp, err := c.ApplyJournalCallsWithBody(ctx, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseApplyJournalCallsReply(rsp)
+}
+
+// ApplyJournalCallsWithResponse Open journals and record steps for several jobs
+//
+// The calls are those of /api/v1/journal/open and /api/v1/journal/record, and they commit together. A request with one call waits and fails as those routes do. Among several, a call that would wait or fail has the result alone, and the others go on. Returns 409 without the lease. The request is safe to retry.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/journal/batch (the `ApplyJournalCalls` operationId).
+func (c *ClientWithResponses) ApplyJournalCallsWithResponse(ctx context.Context, body ApplyJournalCallsJSONRequestBody, reqEditors ...RequestEditorFn) (*ApplyJournalCallsReply, error) {
+	rsp, err := c.ApplyJournalCalls(ctx, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseApplyJournalCallsReply(rsp)
+}
+
 // OpenJournalWithBodyWithResponse Get the entries that a job replays
 //
 // A worker sends it before the first step, wait or spawn of a run. From then on, the job cannot expire. Returns 409 without the lease. The request is safe to retry.
@@ -57710,6 +58001,118 @@ func ParseAwaitEntryReply(rsp *http.Response) (*AwaitEntryReply, error) {
 		response.Headers429 = &headers
 	case rsp.StatusCode == 503:
 		var headers AwaitEntryReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseApplyJournalCallsReply parses an HTTP response from a ApplyJournalCallsWithResponse call
+func ParseApplyJournalCallsReply(rsp *http.Response) (*ApplyJournalCallsReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &ApplyJournalCallsReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest JournalBatchResponse
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 409:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON409 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers ApplyJournalCallsReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers ApplyJournalCallsReply503Headers
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {

@@ -19,6 +19,23 @@ SELECT
     NULL::bigint AS journal_offset
 WHERE false;
 
+-- A call of log_call_journals_v1. Its columns are the arguments of log_open_journal_v1 or log_record_result_v1.
+CREATE OR REPLACE VIEW queen._journal_call AS
+SELECT
+    NULL::text AS action,         -- open or record
+    NULL::uuid AS partition_id,
+    NULL::bigint AS "offset",
+    NULL::text AS consumer_group,
+    NULL::text AS lease_id,
+    NULL::text AS name,           -- of the step; NULL opens the whole journal
+    NULL::text AS value,          -- JSON text
+    NULL::text AS error,
+    NULL::text AS error_type,
+    NULL::boolean AS may_retry,
+    NULL::integer AS retry_limit,
+    NULL::integer AS call_number
+WHERE false;
+
 CREATE OR REPLACE VIEW queen.child_output_row AS
 SELECT
     '00000000-0000-0000-0000-000000000000'::uuid AS tenant_id,

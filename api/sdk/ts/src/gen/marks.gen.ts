@@ -64,6 +64,7 @@ export const RESULT_MARKS: Record<string, string> = {
   "POST /api/v1/jobs/{reference}/retry": "reference queue partition transactionId partitionId offset consumerGroup attempts lastError worker runAt limited deadLetterId",
   "POST /api/v1/jobs/{reference}/signals": "duplicate",
   "POST /api/v1/journal/await": "entry",
+  "POST /api/v1/journal/batch": "results",
   "POST /api/v1/journal/open": "journalId entries",
   "POST /api/v1/journal/record": "canceled earlier failure lastAttempt",
   "POST /api/v1/journal/reopen": "204",

@@ -2440,6 +2440,34 @@ export type JobWait = {
     until?: string;
 };
 
+export type JournalAnswer = {
+    /**
+     * The call would fail, or would delay the others. Repeat it as the only call of a request.
+     */
+    alone?: boolean;
+    open?: OpenJournalResponse;
+    record?: RecordResultResponse;
+};
+
+export type JournalBatchRequest = {
+    /**
+     * Each has either open or record. Their order is not significant.
+     */
+    calls: Array<JournalCall>;
+};
+
+export type JournalBatchResponse = {
+    /**
+     * One for each call, in the same order.
+     */
+    results: Array<JournalAnswer>;
+};
+
+export type JournalCall = {
+    open?: OpenJournalRequest;
+    record?: RecordResultRequest;
+};
+
 export type JournalEntry = {
     /**
      * Orders the steps, waits and spawns as the job's function has called them. A signal has none.
@@ -12141,6 +12169,66 @@ export type AwaitEntryResponses = {
 };
 
 export type AwaitEntryResponse = AwaitEntryResponses[keyof AwaitEntryResponses];
+
+export type ApplyJournalCallsData = {
+    /**
+     * The leased job, and what its function has called.
+     */
+    body: JournalBatchRequest;
+    path?: never;
+    query?: never;
+    url: '/api/v1/journal/batch';
+};
+
+export type ApplyJournalCallsErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Conflict
+     */
+    409: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type ApplyJournalCallsError = ApplyJournalCallsErrors[keyof ApplyJournalCallsErrors];
+
+export type ApplyJournalCallsResponses = {
+    /**
+     * The answer to each call.
+     */
+    200: JournalBatchResponse;
+};
+
+export type ApplyJournalCallsResponse = ApplyJournalCallsResponses[keyof ApplyJournalCallsResponses];
 
 export type OpenJournalData = {
     /**

@@ -125,6 +125,10 @@ _MODULES = {
     "JobStep": "job_step",
     "JobStepRequest": "job_step_request",
     "JobWait": "job_wait",
+    "JournalAnswer": "journal_answer",
+    "JournalBatchRequest": "journal_batch_request",
+    "JournalBatchResponse": "journal_batch_response",
+    "JournalCall": "journal_call",
     "JournalEntry": "journal_entry",
     "JournalPage": "journal_page",
     "KafkaGroupType0": "kafka_group_type_0",
@@ -560,6 +564,10 @@ __all__ = (
     "JobStep",
     "JobStepRequest",
     "JobWait",
+    "JournalAnswer",
+    "JournalBatchRequest",
+    "JournalBatchResponse",
+    "JournalCall",
     "JournalEntry",
     "JournalPage",
     "KVDeleteRequest",
@@ -995,6 +1003,10 @@ if TYPE_CHECKING:
     from .job_step import JobStep
     from .job_step_request import JobStepRequest
     from .job_wait import JobWait
+    from .journal_answer import JournalAnswer
+    from .journal_batch_request import JournalBatchRequest
+    from .journal_batch_response import JournalBatchResponse
+    from .journal_call import JournalCall
     from .journal_entry import JournalEntry
     from .journal_page import JournalPage
     from .kafka_group_type_0 import KafkaGroupType0
