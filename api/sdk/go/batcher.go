@@ -16,13 +16,15 @@ const maxBatchBytes = 4 << 20
 type Batcher[T any] struct {
 	client    *Client
 	queue     string
-	collector collector
+	collector collector[rest.PushItem, rest.PushResult]
 }
 
 // NewBatcher returns a Batcher that sends a batch when it has size messages or 4 MiB, or linger after
 // its first message.
 func NewBatcher[T any](c *Client, queue string, size int, linger time.Duration) *Batcher[T] {
-	return &Batcher[T]{c, queue, collector{size: size, bytes: maxBatchBytes, linger: linger, send: c.pushSeparately, active: map[destination]*traffic{}}}
+	return &Batcher[T]{c, queue, collector[rest.PushItem, rest.PushResult]{
+		size: size, bytes: maxBatchBytes, linger: linger, sizeOf: itemSize, send: c.pushSeparately,
+	}}
 }
 
 // Push adds a message and returns when it is durable. Successive calls keep their order;
@@ -43,7 +45,7 @@ func (b *Batcher[T]) Close() { b.collector.close() }
 
 // pushSeparately pushes the messages of different callers and sets the error of each. It halves a request that is
 // rejected for its content until it has found the messages that cause this.
-func (c *Client) pushSeparately(messages []collected) {
+func (c *Client) pushSeparately(messages []collectedPush) {
 	items := make([]rest.PushItem, len(messages))
 	for i := range messages {
 		items[i] = messages[i].item

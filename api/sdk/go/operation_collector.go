@@ -2,50 +2,62 @@ package regent
 
 import (
 	"context"
+	"errors"
 	"sync"
+	"sync/atomic"
 	"time"
-
-	"regent.local/regent/api/sdk/go/rest"
 )
 
-// collector gathers the messages of concurrent callers into batches, for a Batcher and for shared pushes. A batch is
-// sent when it is full, when it has waited for linger, or when fewer than atOnce requests to its destination are in flight.
-type collector struct {
+const (
+	// sharedBytes is the size at which a shared request is sent. It stays below the 1 MiB that many proxies allow.
+	sharedBytes = 512 << 10
+	// maxSharedSize is the size above which a message gains nothing from sharing.
+	maxSharedSize = 64 << 10
+)
+
+// errSendAlone is the outcome of a message that needs a request of its own.
+var errSendAlone = errors.New("the message must be sent alone")
+
+// collector gathers the messages of concurrent callers into batches, for a Batcher, shared pushes and calls to journals. A batch
+// is sent when it is full, when it has waited for linger, or when fewer than atOnce requests to its destination are in flight.
+type collector[M, R any] struct {
 	atOnce, size, bytes int
 	linger              time.Duration
-	send                func([]collected) // sets the outcome of each message
+	sizeOf              func(M) int
+	expected            func() int              // if set, a batch with this many messages waits for no more
+	send                func([]collected[M, R]) // sets the outcome of each message
 
 	mu      sync.Mutex
-	active  map[destination]*traffic
+	active  map[destination]*traffic[M, R]
 	running sync.WaitGroup
 }
 
 type destination struct{ queue, partition string }
 
 // traffic is what is on its way to one destination.
-type traffic struct {
+type traffic[M, R any] struct {
 	inFlight int
-	next     *batch
+	next     *batch[M, R]
 }
 
-type batch struct {
-	messages []collected
+type batch[M, R any] struct {
+	messages []collected[M, R]
 	bytes    int
 	timer    *time.Timer
 	done     chan struct{}
 }
 
 // collected is one caller's message. Its outcome is set when its batch is done.
-type collected struct {
+type collected[M, R any] struct {
 	ctx  context.Context
-	item rest.PushItem
+	item M
 
-	result rest.PushResult
+	result R
 	err    error
 }
 
 // reserve reports whether a request can start at once. The caller must then make it, and call finish.
-func (c *collector) reserve(to destination) bool {
+func (c *collector[M, R]) reserve(to destination) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	t := c.traffic(to)
@@ -57,7 +69,7 @@ func (c *collector) reserve(to destination) bool {
 }
 
 // finish records the end of a request.
-func (c *collector) finish(to destination) {
+func (c *collector[M, R]) finish(to destination) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	t := c.active[to]
@@ -71,35 +83,36 @@ func (c *collector) finish(to destination) {
 }
 
 // push adds a message to the next batch, and waits for its outcome or the end of ctx.
-func (c *collector) push(ctx context.Context, to destination, item rest.PushItem) (rest.PushResult, error) {
-	b, i := c.add(to, collected{ctx: ctx, item: item})
+func (c *collector[M, R]) push(ctx context.Context, to destination, item M) (R, error) {
+	b, i := c.add(to, collected[M, R]{ctx: ctx, item: item})
 	select {
 	case <-b.done:
 		return b.messages[i].result, b.messages[i].err
 	case <-ctx.Done():
-		return rest.PushResult{}, ctx.Err()
+		return *new(R), ctx.Err()
 	}
 }
 
-func (c *collector) add(to destination, m collected) (b *batch, position int) {
+func (c *collector[M, R]) add(to destination, m collected[M, R]) (b *batch[M, R], position int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	t := c.traffic(to)
 	if t.next == nil {
-		fresh := &batch{done: make(chan struct{})}
+		fresh := &batch[M, R]{done: make(chan struct{})}
 		fresh.timer = time.AfterFunc(c.linger, func() { c.flush(to, fresh) })
 		t.next = fresh
 	}
 	b = t.next
-	b.messages, b.bytes = append(b.messages, m), b.bytes+itemSize(m.item)
-	if len(b.messages) >= c.size || b.bytes >= c.bytes || t.inFlight < c.atOnce {
+	b.messages, b.bytes = append(b.messages, m), b.bytes+c.sizeOf(m.item)
+	isFull := len(b.messages) >= c.size || b.bytes >= c.bytes || c.expected != nil && len(b.messages) >= c.expected()
+	if isFull || t.inFlight < c.atOnce {
 		c.start(to, t)
 	}
 	return b, len(b.messages) - 1
 }
 
 // flush sends a batch unless that has happened.
-func (c *collector) flush(to destination, b *batch) {
+func (c *collector[M, R]) flush(to destination, b *batch[M, R]) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if t := c.active[to]; t != nil && t.next == b {
@@ -108,7 +121,7 @@ func (c *collector) flush(to destination, b *batch) {
 }
 
 // close sends the remaining messages and waits for them.
-func (c *collector) close() {
+func (c *collector[M, R]) close() {
 	c.mu.Lock()
 	for to, t := range c.active {
 		if t.next != nil {
@@ -120,15 +133,18 @@ func (c *collector) close() {
 }
 
 // traffic needs the mutex held.
-func (c *collector) traffic(to destination) *traffic {
+func (c *collector[M, R]) traffic(to destination) *traffic[M, R] {
+	if c.active == nil {
+		c.active = map[destination]*traffic[M, R]{}
+	}
 	if c.active[to] == nil {
-		c.active[to] = new(traffic)
+		c.active[to] = new(traffic[M, R])
 	}
 	return c.active[to]
 }
 
 // start sends the next batch. The mutex must be held.
-func (c *collector) start(to destination, t *traffic) {
+func (c *collector[M, R]) start(to destination, t *traffic[M, R]) {
 	b := t.next
 	t.next = nil
 	t.inFlight++
@@ -140,11 +156,38 @@ func (c *collector) start(to destination, t *traffic) {
 	})
 }
 
-// itemSize returns the bytes of an item's payload and headers.
-func itemSize(item rest.PushItem) int {
-	size := len(item.Payload)
-	for name, value := range orZero(item.Headers) {
-		size += len(name) + len(value)
+// sendWanted makes one request for the messages whose callers are still waiting, and ends it when none is. request returns a
+// result for each. If it is refused, any of several messages can be the cause, so each must be sent alone.
+func sendWanted[M, R any](ctx context.Context, messages []collected[M, R], request func(context.Context, []M) ([]R, error)) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	wanted, items := make([]*collected[M, R], 0, len(messages)), make([]M, 0, len(messages))
+	for i := range messages {
+		m := &messages[i]
+		if m.err = m.ctx.Err(); m.err == nil {
+			wanted, items = append(wanted, m), append(items, m.item)
+		}
 	}
-	return size
+	if len(wanted) == 0 {
+		return
+	}
+	var gone atomic.Int64
+	leave := func() {
+		if gone.Add(1) == int64(len(wanted)) {
+			cancel()
+		}
+	}
+	for _, m := range wanted {
+		defer context.AfterFunc(m.ctx, leave)()
+	}
+	results, err := request(ctx, items)
+	if err != nil && !transient(err) && len(wanted) > 1 {
+		err = errSendAlone
+	}
+	for i, m := range wanted {
+		m.err = err
+		if err == nil {
+			m.result = results[i]
+		}
+	}
 }

@@ -31,13 +31,13 @@ func (body lateResponse) client(t *testing.T) *Client {
 func TestASharedPushEndsOnlyWhenAllItsCallersHaveLeft(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := lateResponse(`[{"status": "queued"}, {"status": "queued"}]`).client(t)
-		leavingAfter := func(d time.Duration) collected {
+		leavingAfter := func(d time.Duration) collectedPush {
 			ctx, cancel := context.WithTimeout(t.Context(), d)
 			t.Cleanup(cancel)
-			return collected{ctx: ctx}
+			return collectedPush{ctx: ctx}
 		}
 		for patience, stored := range map[time.Duration]bool{time.Minute: true, 2 * time.Millisecond: false} {
-			messages := []collected{leavingAfter(time.Millisecond), leavingAfter(patience)}
+			messages := []collectedPush{leavingAfter(time.Millisecond), leavingAfter(patience)}
 			c.pushTogether(messages)
 			require.Equal(t, stored, messages[1].err == nil, patience)
 		}
@@ -46,8 +46,8 @@ func TestASharedPushEndsOnlyWhenAllItsCallersHaveLeft(t *testing.T) {
 
 func TestOnlyTheFailedMessageOfASharedPushIsSentAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		messages := []collected{{ctx: t.Context()}, {ctx: t.Context()}}
+		messages := []collectedPush{{ctx: t.Context()}, {ctx: t.Context()}}
 		lateResponse(`[{"status": "failed"}, {"status": "queued"}]`).client(t).pushTogether(messages)
-		require.Equal(t, []error{errPushAlone, nil}, []error{messages[0].err, messages[1].err})
+		require.Equal(t, []error{errSendAlone, nil}, []error{messages[0].err, messages[1].err})
 	})
 }

@@ -2,10 +2,8 @@ package regent
 
 import (
 	"context"
-	"errors"
 	"net/http"
 	"net/http/httptrace"
-	"sync/atomic"
 	"time"
 
 	"regent.local/regent/api/sdk/go/rest"
@@ -21,26 +19,24 @@ const (
 	// sharedLinger is how long a push may wait for the request in flight. It is enough for the callers of one response to
 	// send their next messages together. A longer wait would make them miss the server's next commit.
 	sharedLinger = time.Millisecond
-	// A request is sent when it has this many messages or bytes. It stays below the 1 MiB that many proxies allow.
-	sharedMessages, sharedBytes = 500, 512 << 10
-	// maxSharedSize is the size above which a message gains nothing from sharing.
-	maxSharedSize = 64 << 10
+	// sharedMessages is the number at which a request is sent.
+	sharedMessages = 500
 )
 
-// errPushAlone is the outcome of a message that needs a request of its own.
-var errPushAlone = errors.New("the message must be pushed alone")
+// collectedPush is a message of a Batcher or a shared push.
+type collectedPush = collected[rest.PushItem, rest.PushResult]
 
 // sharedPushes belongs to one call of New.
 type sharedPushes struct {
-	collector
+	collector[rest.PushItem, rest.PushResult]
 	generated *rest.Client
 	editors   int // the number of its request editors that New has added
 }
 
 func newSharedPushes(c *Client) *sharedPushes {
 	generated := c.ClientInterface.(*rest.Client)
-	return &sharedPushes{collector{
-		atOnce: 1, size: sharedMessages, bytes: sharedBytes, linger: sharedLinger, send: c.pushTogether, active: map[destination]*traffic{},
+	return &sharedPushes{collector[rest.PushItem, rest.PushResult]{
+		atOnce: 1, size: sharedMessages, bytes: sharedBytes, linger: sharedLinger, sizeOf: itemSize, send: c.pushTogether,
 	}, generated, len(generated.RequestEditors)}
 }
 
@@ -56,7 +52,7 @@ func (c *Client) pushShared(ctx context.Context, items []rest.PushItem) ([]rest.
 	}
 	result, err := c.shared.push(ctx, to, items[0])
 	switch {
-	case err == errPushAlone:
+	case err == errSendAlone:
 		return c.pushOnce(ctx, items)
 	case err != nil:
 		return nil, err
@@ -84,39 +80,25 @@ func (c *Client) mayUseContext(ctx context.Context) bool {
 	return !standard
 }
 
-// pushTogether makes one request for the messages whose callers are still waiting, and ends it when none is.
-func (c *Client) pushTogether(messages []collected) {
+// pushTogether makes one request for the messages of several callers.
+func (c *Client) pushTogether(messages []collectedPush) {
 	ctx, cancel := c.attempt(context.Background())
 	defer cancel()
-	wanted, items := make([]*collected, 0, len(messages)), make([]rest.PushItem, 0, len(messages))
+	sendWanted(ctx, messages, c.pushOnce)
 	for i := range messages {
 		m := &messages[i]
-		if m.err = m.ctx.Err(); m.err == nil {
-			wanted, items = append(wanted, m), append(items, m.item)
+		m.result.Index = 0
+		if m.result.Status == "failed" {
+			m.err = errSendAlone
 		}
 	}
-	if len(wanted) == 0 {
-		return
+}
+
+// itemSize returns the bytes of an item's payload and headers.
+func itemSize(item rest.PushItem) int {
+	size := len(item.Payload)
+	for name, value := range orZero(item.Headers) {
+		size += len(name) + len(value)
 	}
-	var gone atomic.Int64
-	leave := func() {
-		if gone.Add(1) == int64(len(wanted)) {
-			cancel()
-		}
-	}
-	for _, m := range wanted {
-		defer context.AfterFunc(m.ctx, leave)()
-	}
-	results, err := c.pushOnce(ctx, items)
-	for i, m := range wanted {
-		switch {
-		case err != nil && transient(err):
-			m.err = err
-		case err != nil || results[i].Status == "failed":
-			m.err = errPushAlone
-		default:
-			m.result = results[i]
-			m.result.Index = 0
-		}
-	}
+	return size
 }

@@ -71,12 +71,26 @@ type journalResponse struct {
 	Canceled          bool
 }
 
-// send makes a request for the run's lease, with further members. An error stops the run.
-func (r *jobRun) send(ctx context.Context, route bodyRoute, members map[string]any) (response journalResponse, err error) {
+// send makes a request of its own for the run's lease, with further members. An error stops the run.
+func (r *jobRun) send(ctx context.Context, route bodyRoute, members map[string]any) (journalResponse, error) {
+	return r.withLease(ctx, members, func(ctx context.Context) (journalResponse, error) {
+		return post[journalResponse](ctx, r.worker.client, transientForRun, route, members)
+	})
+}
+
+// sendShared is send for a call that can share a request with those of other jobs.
+func (r *jobRun) sendShared(ctx context.Context, action journalAction, members map[string]any) (journalResponse, error) {
+	return r.withLease(ctx, members, func(ctx context.Context) (journalResponse, error) {
+		return r.worker.journalCalls.do(ctx, action, members)
+	})
+}
+
+// withLease adds the run's lease to members, calls send, and notes a cancellation that the response reports.
+func (r *jobRun) withLease(ctx context.Context, members map[string]any, send func(context.Context) (journalResponse, error)) (response journalResponse, err error) {
 	m := r.message()
 	members["partitionId"], members["offset"], members["leaseId"], members["consumerGroup"] = m.PartitionID, m.Offset, m.LeaseID, optional(m.ConsumerGroup)
 	err = r.request(ctx, func(ctx context.Context) (err error) {
-		response, err = post[journalResponse](ctx, r.worker.client, transientForRun, route, members)
+		response, err = send(ctx)
 		return err
 	})
 	if response.Canceled {
@@ -115,7 +129,7 @@ func isUndecryptable(err error) bool {
 func transientForRun(err error) bool { return transient(err) && !isUndecryptable(err) }
 
 func (r *jobRun) openJournal() error {
-	response, err := r.send(r.ctx, r.worker.client.OpenJournalWithBody, map[string]any{})
+	response, err := r.sendShared(r.ctx, actionOpen, map[string]any{})
 	r.journalID, r.entries, r.retrying = response.JournalID, byKey(response.Entries), byKey(response.Retrying)
 	if response.PostponeMs > 0 && !response.Canceled { // children that a rewind has forgotten have not ended
 		return r.stop(suspension(time.Duration(response.PostponeMs) * time.Millisecond))

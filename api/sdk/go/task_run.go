@@ -125,6 +125,8 @@ func (r *jobRun) run(ctx context.Context, handle func(context.Context) error) er
 	defer cancel()
 	runs.Store(leasedJobOf(r.message()), r)
 	defer runs.CompareAndDelete(leasedJobOf(r.message()), r)
+	r.worker.journalCalls.running.Add(1)
+	defer r.worker.journalCalls.running.Add(-1)
 
 	err := func() (err error) {
 		defer func() { r.end(err) }() // also after runtime.Goexit

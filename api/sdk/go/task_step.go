@@ -201,9 +201,9 @@ func (s *runningStep) executeAndRecord(ctx context.Context, begin beginFunction,
 	var response journalResponse
 	switch {
 	case begin == nil || c.isCaptured():
-		response, err = r.send(ctx, c.RecordResultWithBody, map[string]any{"name": s.name, "call": s.call.order, "value": value})
+		response, err = r.sendShared(ctx, actionRecord, map[string]any{"name": s.name, "call": s.call.order, "value": value})
 	case isRefused || r.worker.attemptOf(r.delivery).number > 1: // the request also resets the attempts
-		response, err = r.send(ctx, c.OpenJournalWithBody, map[string]any{"step": s.name})
+		response, err = r.sendShared(ctx, actionOpen, map[string]any{"step": s.name})
 	default:
 		response.LastAttempt = r.worker.attemptOf(r.delivery).isLast
 	}

@@ -97,7 +97,7 @@ func (s *runningStep) recordError(ctx context.Context, err error) (entry rest.Jo
 	if (mayBeFinal || w.stopping.Err() != nil) && w.stopExcuses(err, r.delivery) {
 		return entry, s.retry(err, new(int32(0)))
 	}
-	response, sendErr := r.send(ctx, w.client.RecordResultWithBody, map[string]any{
+	response, sendErr := r.sendShared(ctx, actionRecord, map[string]any{
 		"name": s.name, "error": strings.ToValidUTF8(errorText(err), "\uFFFD"), "errorType": optional(errorType(err)),
 		"call": s.call.order, "mayRetry": mayRetry, "retryLimit": s.retryLimit,
 	})

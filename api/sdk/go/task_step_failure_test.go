@@ -58,10 +58,10 @@ func (f stepFixture) failedSteps(t *testing.T) {
 // The job must neither pass its wait nor run a step without its journal, so the request is repeated.
 func TestAProxysJSONDoesNotAnswerForTheJournal(t *testing.T) {
 	t.Parallel()
-	for _, route := range []string{"/journal/open", "/journal/record", "/journal/await"} {
+	for _, route := range []string{"open", "record", "await"} {
 		var requests atomic.Int32
 		c := serve(t, func(w http.ResponseWriter, r *http.Request) bool {
-			answers := strings.HasSuffix(r.URL.Path, route) && requests.Add(1) == 1
+			answers := journalAction(r) == route && requests.Add(1) == 1
 			if answers {
 				fmt.Fprint(w, `{}`)
 			}
@@ -136,8 +136,9 @@ func (f stepFixture) failBesideAStep(t *testing.T, failure error, want ...string
 	started, recorded := make(chan struct{}), make(chan struct{})
 	record := sync.OnceFunc(func() { close(recorded) })
 	c := f.through(t, func(w http.ResponseWriter, r *http.Request, next http.Handler) {
+		action := journalAction(r)
 		next.ServeHTTP(w, r)
-		if strings.HasSuffix(r.URL.Path, "/journal/record") {
+		if action == "record" {
 			record()
 		}
 	})

@@ -1,10 +1,12 @@
 package regent_test
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
@@ -87,6 +89,20 @@ func (f stepFixture) through(t *testing.T, intercept func(http.ResponseWriter, *
 	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { intercept(w, r, handler) }))
 	t.Cleanup(web.Close)
 	return must(regent.New(web.URL, append(options, regent.WithHTTPClient(web.Client()))...))
+}
+
+// journalAction returns what a request to a journal does, such as open, record or await, and "" for any other request.
+func journalAction(r *http.Request) string {
+	action, found := strings.CutPrefix(r.URL.Path, "/api/v1/journal/")
+	if !found {
+		return ""
+	}
+	body := must(io.ReadAll(r.Body))
+	r.Body = io.NopCloser(bytes.NewReader(body))
+	if call, isBatch := strings.CutPrefix(string(body), `{"calls":[{"`); isBatch {
+		action, _, _ = strings.Cut(call, `"`)
+	}
+	return action
 }
 
 type intOptions = regent.TaskOptions[int]
@@ -519,7 +535,7 @@ func (f stepFixture) journalErrors(t *testing.T) {
 	} {
 		t.Run(fmt.Sprint(c.route, c.status), func(t *testing.T) {
 			client := f.through(t, func(w http.ResponseWriter, r *http.Request, next http.Handler) {
-				if r.URL.Path != "/api/v1/journal/"+c.route {
+				if journalAction(r) != c.route {
 					next.ServeHTTP(w, r)
 					return
 				}
@@ -690,7 +706,7 @@ func (f stepFixture) cancelBetweenSteps(t *testing.T) {
 func (f stepFixture) noRequestsWithoutSteps(t *testing.T) {
 	var requests trail
 	c := f.through(t, func(w http.ResponseWriter, r *http.Request, next http.Handler) {
-		if action, found := strings.CutPrefix(r.URL.Path, "/api/v1/journal/"); found {
+		if action := journalAction(r); action != "" {
 			requests.add(action)
 		}
 		next.ServeHTTP(w, r)

@@ -39,6 +39,8 @@ type worker struct {
 	share *share
 	// idleTasks is nil except for a task of a Worker that has several.
 	idleTasks *idleTasks
+	// journalCalls is used only by a task with Steps.
+	journalCalls *journalCalls
 
 	// stopping is done when no further handler may start, and canceled when the grace period is over.
 	stopping, canceled context.Context
@@ -66,7 +68,7 @@ func newWorker(ctx context.Context, c *Client, queue string, o Consumer) *worker
 	w := &worker{Consumer: o, client: c, queue: queue}
 	w.stopping, w.stop = context.WithCancel(ctx)
 	w.canceled, w.cancel = outlive(context.WithValue(w.stopping, workerKey{}, w), o.Grace)
-	w.controls = &controls{worker: w}
+	w.controls, w.journalCalls = &controls{worker: w}, newJournalCalls(w)
 	w.fetcher, w.dispatcher, w.acker, w.renewer = newFetcher(w), newDispatcher(w), newAcker(w), &renewer{w}
 	return w
 }

@@ -97,12 +97,27 @@ func (j *journal) remove(entries ...*rest.JournalEntry) {
 	})
 }
 
-// answerJournal serves the routes open, record, await and reopen. The mutex must be held.
-func (s *store) answerJournal(action string, r *http.Request) (status int, body any) {
-	var request journalRequest
+// answerJournal serves the routes batch, await and reopen. A captured job runs alone, so a batch has one call. The mutex must be held.
+func (s *store) answerJournal(route string, r *http.Request) (status int, body any) {
+	var request struct {
+		journalRequest
+		Calls [1]map[string]journalRequest
+	}
 	if err := json.NewDecoder(r.Body).Decode(&request); err != nil {
 		return refusal(http.StatusBadRequest, "QN400", err.Error())
 	}
+	for action, call := range request.Calls[0] {
+		status, body = s.answerCall(action, call)
+		if status == http.StatusOK {
+			body = map[string]any{"results": []any{map[string]any{action: body}}}
+		}
+		return status, body
+	}
+	return s.answerCall(route, request.journalRequest)
+}
+
+// answerCall serves the calls open, record, await and reopen.
+func (s *store) answerCall(action string, request journalRequest) (status int, body any) {
 	j := s.at(request.Offset)
 	if j == nil || !j.isRunning() {
 		return refusal(http.StatusConflict, "QN409", "the job is not running")

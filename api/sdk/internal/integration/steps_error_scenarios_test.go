@@ -1,14 +1,13 @@
 package integration
 
 import (
-	"bytes"
 	"encoding/json"
 	"fmt"
-	"io"
 	"net/http"
-	"path"
 
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/api/wire"
 )
 
 // booking is a step whose effect is its name. The calls come before its end.
@@ -136,12 +135,10 @@ var stepErrorScenarios = []stepScenario{
 		// An expired lease can still record until another has taken its job, so the request gets a lease that is not the job's.
 		j := c.newJob("flow")
 		j.replace(j.intercept(func(server http.Handler, w http.ResponseWriter, r *http.Request) {
-			if j.runCount() == 1 && path.Base(r.URL.Path) == "record" {
-				var request map[string]any
-				check(json.NewDecoder(r.Body).Decode(&request))
-				request["leaseId"] = "an earlier lease"
-				body := must(json.Marshal(request))
-				r.Body, r.ContentLength = io.NopCloser(bytes.NewReader(body)), int64(len(body))
+			if j.runCount() == 1 && actionOf(r) == "record" {
+				calls := peek[wire.JournalBatchRequest](r).Calls
+				calls[0].Record.LeaseID = "an earlier lease"
+				r = withCalls(r, calls)
 			}
 			server.ServeHTTP(w, r)
 		}), try(plainStep("a", onRun("first", 1, dead("no")))).except(note("undo")))

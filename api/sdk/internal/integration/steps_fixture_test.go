@@ -6,9 +6,11 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"os/exec"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -67,7 +69,7 @@ func runStepScenarios(t *testing.T, workers []language, selects selection) {
 			var cases errgroup.Group // they wait for most of their time, so t.Parallel would allow too few at once
 			cases.SetLimit(12)
 			for _, scenario := range slices.Concat(hookScenarios, childScenarios, stepScenarios, stepErrorScenarios, stepTransactionScenarios, signalScenarios,
-				redriveScenarios, stepFeatureScenarios, misuseScenarios()) {
+				redriveScenarios, stepFeatureScenarios, sharedCallScenarios, misuseScenarios()) {
 				if !selects(scenario.name, l) {
 					continue
 				}
@@ -84,6 +86,7 @@ func runStepScenarios(t *testing.T, workers []language, selects selection) {
 // stepEnvironment is what the scenarios of one language share.
 type stepEnvironment struct {
 	scriptServer
+	server     http.Handler // without the proxy
 	shared     *fixture
 	scriptsURL string
 	jobs       atomic.Int32
@@ -119,7 +122,8 @@ func newStepEnvironment(t *testing.T, l language) *stepEnvironment {
 		}})
 	require.NoError(t, err)
 	t.Cleanup(func() { assert.NoError(t, server.Close()) })
-	f.url, env.scriptsURL = serveHandler(t, env.proxy(server.Handler(""))), serveHandler(t, env)
+	env.server = server.Handler("")
+	f.url, env.scriptsURL = serveHandler(t, env.proxy(env.server)), serveHandler(t, env)
 	t.Cleanup(func() {
 		if t.Failed() {
 			t.Log(f.output.String())
@@ -155,14 +159,45 @@ func (env *stepEnvironment) proxy(server http.Handler) http.Handler {
 		case strings.HasSuffix(r.URL.Path, "/children"):
 			env.requests.of(r.URL.Query().Get("name")).Add(1)
 		case strings.HasPrefix(r.URL.Path, "/api/v1/journal/"):
-			place := peek[jobPlace](r)
-			if intercept, ok := env.interceptors.Load(place); ok {
-				intercept.(interceptor)(server, w, r)
-				return
+			places := placesOf(r)
+			for _, place := range places {
+				intercept, ok := env.interceptors.Load(place)
+				switch {
+				case ok && len(places) > 1: // the interceptor must not see the calls of other jobs
+					writeResults(w, `{"alone":true}`, len(places))
+					return
+				case ok:
+					intercept.(interceptor)(server, w, r)
+					return
+				}
 			}
 		}
 		server.ServeHTTP(w, r)
 	})
+}
+
+const journalBatchPath = "/api/v1/journal/batch"
+
+// placesOf returns the job of each call in a request to a journal.
+func placesOf(r *http.Request) (places []jobPlace) {
+	if r.URL.Path != journalBatchPath {
+		return []jobPlace{peek[jobPlace](r)}
+	}
+	for _, call := range peek[struct{ Calls []map[string]jobPlace }](r).Calls {
+		places = slices.AppendSeq(places, maps.Values(call))
+	}
+	return places
+}
+
+// actionOf returns what the request that an interceptor sees does, such as open, record or await.
+func actionOf(r *http.Request) string {
+	switch {
+	case r.URL.Path != journalBatchPath:
+		return path.Base(r.URL.Path)
+	case peek[wire.JournalBatchRequest](r).Calls[0].Open != nil:
+		return "open"
+	}
+	return "record"
 }
 
 // peek decodes the body of a request, and leaves it for the server, which reports a bad one.

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"path"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -99,7 +98,7 @@ var stepScenarios = []stepScenario{
 	{"a function cannot swallow an error of the journal", func(c *stepCase) {
 		j := c.newJob("flow")
 		j.replace(j.intercept(func(server http.Handler, w http.ResponseWriter, r *http.Request) {
-			if j.runCount() == 1 && path.Base(r.URL.Path) == "record" {
+			if j.runCount() == 1 && actionOf(r) == "record" {
 				http.Error(w, "a proxy's page", http.StatusForbidden)
 			} else {
 				server.ServeHTTP(w, r)
@@ -116,7 +115,7 @@ var stepScenarios = []stepScenario{
 		j, child := c.newJob("flow"), c.newJob("plain", value(2))
 		var seen sync.Map
 		j.replace(j.intercept(func(server http.Handler, w http.ResponseWriter, r *http.Request) {
-			if _, isRepeated := seen.LoadOrStore(r.URL.Path, true); !isRepeated {
+			if _, isRepeated := seen.LoadOrStore(actionOf(r), true); !isRepeated {
 				server.ServeHTTP(httptest.NewRecorder(), r)
 				panic(http.ErrAbortHandler)
 			}
@@ -131,7 +130,7 @@ var stepScenarios = []stepScenario{
 		j, child := c.newJob("flow"), c.newJob("plain", value(2))
 		var seen sync.Map
 		j.replace(j.intercept(func(server http.Handler, w http.ResponseWriter, r *http.Request) {
-			if _, isRepeated := seen.LoadOrStore(r.URL.Path, true); isRepeated {
+			if _, isRepeated := seen.LoadOrStore(actionOf(r), true); isRepeated {
 				withoutRelease(server).ServeHTTP(w, r)
 				return
 			}

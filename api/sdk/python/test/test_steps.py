@@ -53,6 +53,14 @@ from regent._worker._worker import current_worker
 HOUR = 3600
 
 
+def journal_actions(request: httpx.Request) -> list[str]:
+    """Return what each call of a request to journals does, such as open, record or await."""
+    route = request.url.path.partition("/journal/")[2]
+    if route == "batch":
+        return [action for call in json.loads(request.content)["calls"] for action in call]
+    return [route] if route else []
+
+
 class StepsCase(Case):
     def setUp(self) -> None:
         super().setUp()
@@ -137,14 +145,14 @@ class Steps(StepsCase):
         self.assertEqual(raised.exception.status, 409)
 
     def test_the_requests_of_a_job(self) -> None:
-        paths: list[str] = []
-        self.intercept(lambda request: paths.append(request.url.path) if "/journal/" in request.url.path else None)
+        actions: list[str] = []
+        self.intercept(lambda request: actions.extend(journal_actions(request)))
         plain = self.task(lambda _: None, "plain", steps=False)
         task = self.task(lambda count: [step(str(i), int) for i in range(count)])
         with self.working():
             for job in plain.enqueue(1), task.enqueue(0), task.enqueue(3):
                 job.wait(PATIENCE)
-        self.assertEqual([path.rpartition("/")[2] for path in paths], ["open", "record", "record", "record"])
+        self.assertEqual(actions, ["open", "record", "record", "record"])
 
     def test_the_journal_is_read_in_pages(self) -> None:
         job = self.task(lambda count: len([step(str(i), int) for i in range(count)])).enqueue(1001)
@@ -601,10 +609,11 @@ class Misuse(StepsCase):
 
     def test_a_request_is_repeated_and_the_first_record_counts(self) -> None:
         def respond(request: httpx.Request) -> httpx.Response | None:
-            if not request.url.path.endswith("/journal/record") or self.ran != ["mine"]:
+            if journal_actions(request) != ["record"] or self.ran != ["mine"]:
                 return None
             self.ran.append("lost")
-            httpx.post(request.url, json=json.loads(request.content) | {"value": "first"}).raise_for_status()
+            first = json.loads(request.content)["calls"][0]["record"] | {"value": "first"}
+            httpx.post(request.url, json={"calls": [{"record": first}]}).raise_for_status()
             raise httpx.ReadError("lost")
 
         self.intercept(respond)
@@ -615,8 +624,8 @@ class Misuse(StepsCase):
 
 class Async(StepsCase):
     def test_concurrent_steps_open_the_journal_once(self) -> None:
-        paths = collections.Counter[str]()
-        self.intercept(lambda request: paths.update([request.url.path]))
+        actions = collections.Counter[str]()
+        self.intercept(lambda request: actions.update(journal_actions(request)))
 
         async def body(count: int) -> list[Email]:
             together = asyncio.Barrier(count)
@@ -632,7 +641,7 @@ class Async(StepsCase):
         job = self.task(body).enqueue(20)
         with self.working():
             job.wait(PATIENCE)
-        self.assertEqual((len(self.ran), paths["/api/v1/journal/open"], paths["/api/v1/journal/record"]), (20, 1, 20))
+        self.assertEqual((len(self.ran), actions["open"], actions["record"]), (20, 1, 20))
 
     def test_a_replay_can_reach_the_steps_in_another_order(self) -> None:
         async def body(_: int) -> object:

@@ -19,12 +19,13 @@ const STEPS = { steps: true, backoffMs: 0 };
 const summary = async (job: TaskJob<unknown>) => (await job.journal()).map(({ kind, name, state }) => `${kind} ${name} ${state}`);
 const fail = (text: string) => Promise.reject(new Error(text));
 
-/** Returns a client whose requests to the journal pass through a function, which can answer them itself. */
+/** Returns a client whose requests to the journal pass through a function, which can answer them itself. A batch is named after its first call. */
 function intercepted(answer: (route: string, send: () => Promise<Response>) => Promise<Response> | Response, options?: RegentOptions): Regent {
   return client({
     ...options,
     fetch: async (input, init) => {
-      const route = /\/journal\/(\w+)$/.exec((input as Request).url)?.[1];
+      let route = /\/journal\/(\w+)$/.exec((input as Request).url)?.[1];
+      if (route === 'batch') [route] = Object.keys(((await (input as Request).clone().json()) as { calls: object[] }).calls[0]);
       return route ? answer(route, () => fetch(input, init)) : fetch(input, init);
     },
   });
@@ -73,7 +74,8 @@ await describe('steps', { concurrency: 4, timeout: 300_000 }, () => {
 
   void test('a key is the UUID version 5 of the name, and survives retries and a redrive', async () => {
     const journalId = '6ba7b810-9dad-11d1-80b4-00c04fd430c8';
-    const fixed = intercepted(async (route, send) => (route === 'open' ? Response.json({ ...(await (await send()).json()), journalId }) : send()));
+    const withFixedId = async (response: Response) => new Response((await response.text()).replace(/(?<="journalId":")[^"]+/, journalId), response);
+    const fixed = intercepted((route, send) => (route === 'open' ? send().then(withFixedId) : send()));
     const example = fixed.task(randomUUID(), STEPS, (_: void, { step }) => step('www.example.com', ({ key }) => key));
     // This is the example of RFC 9562.
     await working(fixed, async () => assert.equal(await (await example.enqueue()).wait(), '2ed6657d-e927-568b-95e1-2665a8aea6a2'));

@@ -6,7 +6,7 @@ import { hasStatus } from './core/retry.js';
 import { toMs, type Duration } from './core/time.js';
 import type { Item } from './core/types.js';
 import { Collector, type Collected } from './operations/collector.js';
-import { encodeItems, ItemsFailed, pushEncoded } from './operations/push.js';
+import { encodeItems, itemLength, ItemsFailed, pushEncoded, type EncodedItem } from './operations/push.js';
 
 /** The length of messages that ends a batch. It is far below the server's limit for a request. */
 const MAX_BATCH_LENGTH = 4 << 20;
@@ -14,7 +14,7 @@ const MAX_BATCH_LENGTH = 4 << 20;
 /** Combines messages into fewer requests. It sends one request at a time, so they are stored in call order. */
 export class Batcher<T> {
   private readonly caller: Caller;
-  private readonly collector: Collector<void>;
+  private readonly collector: Collector<EncodedItem, void>;
   /** Resolves when the latest message is waiting or has been refused. Each message takes its place after the previous one. */
   private admitted: Promise<unknown> = Promise.resolve();
 
@@ -29,7 +29,7 @@ export class Batcher<T> {
     checkNumbers({ size }, { unlimited: true });
     checkNumbers({ lingerMs });
     this.caller = regent['caller']; // private, so that applications do not see it
-    this.collector = new Collector({ atOnce: 0, most: 1, size, length: MAX_BATCH_LENGTH, lingerMs }, (batch) => this.send(batch));
+    this.collector = new Collector({ atOnce: 0, most: 1, size, length: MAX_BATCH_LENGTH, lingerMs }, itemLength, (batch) => this.send(batch));
   }
 
   /** Resolves when the message is durable. An invalid message does not affect the others. */
@@ -57,7 +57,7 @@ export class Batcher<T> {
   }
 
   /** Halves a request that is rejected for its content until the messages that cause this are found. */
-  private async send(batch: Collected<void>[]): Promise<void> {
+  private async send(batch: Collected<EncodedItem, void>[]): Promise<void> {
     try {
       await pushEncoded(this.caller, batch.map((entry) => entry.item));
       for (const entry of batch) entry.resolve();

@@ -1,14 +1,21 @@
-"""Gathers the messages of concurrent callers into batches, for a Batcher and for shared pushes."""
+"""Gathers the messages of concurrent callers into batches, for a Batcher, shared pushes and calls to journals."""
 
 import asyncio
 import contextlib
 import contextvars
+import math
 import threading
 from collections.abc import Awaitable, Callable, Hashable, Iterator
 from dataclasses import dataclass, field
 from typing import Any
 
 from .._embedding._child import this_process
+
+SHARED_BYTES = 512 << 10
+"""The size at which a shared request is sent. It stays below the 1 MiB that many proxies allow."""
+
+MAX_SHARED_SIZE = 64 << 10
+"""A larger message gains nothing from sharing a request."""
 
 Outcome = dict[str, Any] | Exception | None
 """The result of one message, its error, or None if its caller must send it alone."""
@@ -78,9 +85,14 @@ class Collector:
             elif not (traffic.next or traffic.in_flight):
                 del self._active[to]
 
-    def push(self, to: Hashable, message: bytes, send: Callable[[list[bytes]], list[Outcome]]) -> Outcome:
-        """Add a message to the next batch, and wait for its outcome. The first caller of a batch sends it."""
-        batch, entry = self._add(to, message, threading.Event)
+    def push(
+        self, to: Hashable, message: bytes, send: Callable[[list[bytes]], list[Outcome]], expected: float = math.inf
+    ) -> Outcome:
+        """Add a message to the next batch, and wait for its outcome. The first caller of a batch sends it.
+
+        A batch that has the expected number of messages waits for no more.
+        """
+        batch, entry = self._add(to, message, threading.Event, expected)
         if entry is batch.entries[0]:
             try:
                 batch.due.wait(min(self._limits.linger, threading.TIMEOUT_MAX))
@@ -96,10 +108,18 @@ class Collector:
         return entry.outcome
 
     async def push_async(
-        self, to: Hashable, message: bytes, send: Callable[[list[bytes]], Awaitable[list[Outcome]]]
+        self,
+        to: Hashable,
+        message: bytes,
+        send: Callable[[list[bytes]], Awaitable[list[Outcome]]],
+        expected: float = math.inf,
+        context: contextvars.Context | None = None,
     ) -> Outcome:
-        """Do the same as push. Another task sends the batch, so that no caller's cancellation affects the others."""
-        batch, entry = self._add(to, message, asyncio.Event)
+        """Do the same as push. Another task sends the batch, so that no caller's cancellation affects the others.
+
+        That task has a copy of context, or an empty one.
+        """
+        batch, entry = self._add(to, message, asyncio.Event, expected)
 
         async def run() -> None:
             with contextlib.suppress(TimeoutError):
@@ -110,7 +130,7 @@ class Collector:
                 _assign(entries, await send([each.message for each in entries]))
 
         if not batch.task:
-            batch.task = asyncio.create_task(run(), context=contextvars.Context())
+            batch.task = asyncio.create_task(run(), context=(context or contextvars.Context()).copy())
             batch.task.add_done_callback(lambda _: self._end(to, batch))
         try:
             with _while_wanted(entry):
@@ -132,7 +152,7 @@ class Collector:
         for batch in batches:
             batch.done.wait()
 
-    def _add(self, to: Hashable, message: bytes, event: Callable[[], object]) -> tuple[_Batch, _Entry]:
+    def _add(self, to: Hashable, message: bytes, event: Callable[[], object], expected: float) -> tuple[_Batch, _Entry]:
         limits, entry = self._limits, _Entry(message)
         with self._lock:
             traffic = self._active.setdefault(to, _Traffic())
@@ -140,7 +160,8 @@ class Collector:
             self._unfinished.add(batch)
             batch.entries.append(entry)
             batch.bytes += len(message)
-            if len(batch.entries) >= limits.size or batch.bytes >= limits.bytes or traffic.in_flight < limits.at_once:
+            is_full = len(batch.entries) >= min(limits.size, expected) or batch.bytes >= limits.bytes
+            if is_full or traffic.in_flight < limits.at_once:
                 self._start(traffic)
         return batch, entry
 

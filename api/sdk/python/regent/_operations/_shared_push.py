@@ -21,13 +21,12 @@ from .._core._types import Item, RegentError
 from .._transport._clients import is_unchanged
 from ..rest.models.push_result import PushResult
 from . import _push
-from ._collector import Collector, Limits, Outcome, PerProcess
+from ._collector import MAX_SHARED_SIZE, SHARED_BYTES, Collector, Limits, Outcome, PerProcess
 
-_MAX_SHARED_SIZE = 64 << 10  # a larger message gains nothing from sharing
 _CLOSE_WAIT = 2  # how many seconds the closing of a client waits for its pushes
 
-# A request stays below the 1 MiB that many proxies allow. It costs more time than in Go, so the linger is longer.
-_collectors = PerProcess(Limits(at_once=1, size=500, bytes=512 << 10, linger=0.002))
+# A request costs more time than in Go, so the linger is longer.
+_collectors = PerProcess(Limits(at_once=1, size=500, bytes=SHARED_BYTES, linger=0.002))
 
 # The first attempts in progress, each with the collector of its process, its client, and its thread or event loop.
 _attempts: dict[object, tuple[Collector, object, object]] = {}
@@ -53,7 +52,7 @@ def push_items(
     def encode_and_send() -> Exchange[list[PushResult]]:
         texts = encode_json(messages)[1:-1]
         request = _push.request([texts], len(messages))
-        if may_share and len(texts) <= _MAX_SHARED_SIZE and isinstance(queue, str):
+        if may_share and len(texts) <= MAX_SHARED_SIZE and isinstance(queue, str):
             request = _SharedPush(**vars(request), message=texts, destination=(queue, messages[0].get("partition")))
         return [PushResult.from_dict(result) for result in (yield request)]
 

@@ -18,6 +18,7 @@ from .._worker._own_ack import note_cancellation
 from .._worker._task_failure import refusal_delay_ms, refusal_members
 from . import _definition
 from ._enqueue import NewJob
+from ._journal_calls import as_call
 
 
 class Link(abc.ABC):
@@ -73,8 +74,11 @@ class WorkerLink(Link):
         worker = self._worker
         if not worker.may_block():
             return asyncio.run_coroutine_threadsafe(self._send(request), worker.loop).result()
+        call = as_call(request)
         for attempt in itertools.count(1):
             try:
+                if call:
+                    return call.attempt(worker, attempt)
                 return _decode(worker.request_blocking(**_arguments(request)))
             except (RegentError, httpx.TransportError) as error:
                 if not asyncio.run_coroutine_threadsafe(self._await_retry(attempt, error), worker.loop).result():
@@ -86,8 +90,11 @@ class WorkerLink(Link):
         return await asyncio.wrap_future(asyncio.run_coroutine_threadsafe(self._send(request), self._worker.loop))
 
     async def _send(self, request: Request) -> Any:
+        call = as_call(request)
         for attempt in itertools.count(1):
             try:
+                if call:
+                    return await call.attempt_async(self._worker, attempt)
                 return _decode(await self._worker.request(**_arguments(request)))
             except (RegentError, httpx.TransportError) as error:
                 if not await self._await_retry(attempt, error):

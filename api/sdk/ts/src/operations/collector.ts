@@ -1,8 +1,13 @@
-import type { EncodedItem } from './push.js';
+import { transient } from '../core/retry.js';
+
+/** The length at which a shared request is sent. It stays below the 1 MiB that many proxies allow, even if each character has three bytes. */
+export const SHARED_LENGTH = 192 << 10;
+/** A longer message gains nothing from sharing. */
+export const MAX_SHARED_LENGTH = 64 << 10;
 
 /** One caller's message. */
-export interface Collected<R> {
-  item: EncodedItem;
+export interface Collected<M, R> {
+  item: M;
   resolve: (result: R) => void;
   reject: (error: unknown) => void;
 }
@@ -16,16 +21,18 @@ export interface Limits {
   size: number;
   length: number;
   lingerMs: number;
+  /** A batch with this many messages waits for no more. */
+  expected?: () => number;
 }
 
 /**
- * Gathers the messages of concurrent callers into batches, for a Batcher and for shared pushes. A batch is sent when it
- * is full, when it has waited for lingerMs, or when a request ends and leaves room for it.
+ * Gathers the messages of concurrent callers into batches, for a Batcher, shared pushes and calls to journals. A batch is
+ * sent when it is full, when it has waited for lingerMs, or when a request ends and leaves room for it.
  */
-export class Collector<R> {
+export class Collector<M, R> {
   /** Called when nothing is waiting or in flight any more. */
   private readonly onIdle: (() => void)[] = [];
-  private readonly waiting: Collected<R>[] = [];
+  private readonly waiting: Collected<M, R>[] = [];
   private waitingLength = 0;
   private inFlight = 0;
   private timer?: NodeJS.Timeout;
@@ -33,7 +40,8 @@ export class Collector<R> {
   /** send settles each message, and does not throw. */
   constructor(
     private readonly limits: Limits,
-    private readonly send: (batch: Collected<R>[]) => Promise<void>,
+    private readonly lengthOf: (item: M) => number,
+    private readonly send: (batch: Collected<M, R>[]) => Promise<void>,
   ) {}
 
   /** Whether a request can start at once. The caller then makes it through run. */
@@ -54,10 +62,11 @@ export class Collector<R> {
   }
 
   /** Adds a message to the next batch. */
-  push(item: EncodedItem): Promise<R> {
-    const { size, length, lingerMs } = this.limits;
+  push(item: M): Promise<R> {
+    const { length, lingerMs, expected } = this.limits;
+    const size = Math.min(this.limits.size, expected?.() ?? Infinity);
     return new Promise((resolve, reject) => {
-      this.waitingLength += itemLength(item);
+      this.waitingLength += this.lengthOf(item);
       if (this.waiting.push({ item, resolve, reject }) >= size || this.waitingLength >= length) this.flush();
       else this.timer ??= setTimeout(() => this.flush(), lingerMs);
     });
@@ -76,7 +85,7 @@ export class Collector<R> {
     while (waiting.length > 0 && this.inFlight < limits.most) {
       let count = 0;
       let length = 0;
-      do length += itemLength(waiting[count++].item);
+      do length += this.lengthOf(waiting[count++].item);
       while (count < waiting.length && count + 1 <= limits.size && length < limits.length);
       this.waitingLength -= length;
       const batch = waiting.splice(0, count);
@@ -85,9 +94,7 @@ export class Collector<R> {
   }
 }
 
-/** Returns the length of an item's payload and headers. */
-export function itemLength({ payload, headers }: EncodedItem): number {
-  let { length } = payload;
-  for (const name in headers) length += name.length + headers[name].length;
-  return length;
+/** Reports whether each message of a batch gets the error of its request. Otherwise any of them can be the cause, so each is sent alone. */
+export function isSharedError(error: unknown, batch: unknown[]): boolean {
+  return transient(error) || batch.length === 1;
 }

@@ -38,3 +38,10 @@ export async function pushOnce(caller: Caller, items: EncodedItem[]): Promise<Pu
   if (failed) throw new ItemsFailed(failed, results);
   return results;
 }
+
+/** Returns the length of an item's payload and headers. */
+export function itemLength({ payload, headers }: EncodedItem): number {
+  let { length } = payload;
+  for (const name in headers) length += name.length + headers[name].length;
+  return length;
+}

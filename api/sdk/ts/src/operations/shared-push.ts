@@ -1,25 +1,21 @@
 // Concurrent pushes of single messages share requests. The Go client's operation_shared_push.go has the rules.
 import type { Caller, Checks } from '../core/caller.js';
 import { throughMiddleware } from '../core/headers.js';
-import { transient } from '../core/retry.js';
 import { isIntercepted } from '../core/transport.js';
 import type { Item } from '../core/types.js';
 import type { PushItem, PushResult } from '../gen/types.gen.js';
-import { Collector, itemLength, type Collected } from './collector.js';
-import { encodeItems, ItemsFailed, pushEncoded, pushOnce, type EncodedItem } from './push.js';
+import { Collector, isSharedError, MAX_SHARED_LENGTH, SHARED_LENGTH, type Collected } from './collector.js';
+import { encodeItems, itemLength, ItemsFailed, pushEncoded, pushOnce, type EncodedItem } from './push.js';
 
 type TaskMembers = Pick<PushItem, 'applyDefinition' | 'ordered' | 'definition'>;
 
-/** A request stays below the 1 MiB that many proxies allow, even if each character has three bytes. */
-const LIMITS = { atOnce: 1, most: Infinity, size: 500, length: 192 << 10, lingerMs: 1 };
-/** A longer message gains nothing from sharing. */
-const MAX_SHARED_LENGTH = 64 << 10;
+const LIMITS = { atOnce: 1, most: Infinity, size: 500, length: SHARED_LENGTH, lingerMs: 1 };
 
 /** The implementations of fetch that are known not to depend on their caller's context. */
 export const plainFetches = new WeakSet<typeof fetch>([globalThis.fetch].filter(Boolean));
 
 /** The destinations with requests in flight. The key stands for a client's server, which a test can replace. */
-const active = new WeakMap<Checks, Map<string, Collector<PushResult | undefined>>>();
+const active = new WeakMap<Checks, Map<string, Collector<EncodedItem, PushResult | undefined>>>();
 
 /** Pushes an application's messages through the middleware. ofTask has the further members of a task's job. */
 export function pushMessages<T>(caller: Caller, queue: string, items: Item<T>[], generateId?: () => string, ofTask?: TaskMembers): Promise<PushResult[]> {
@@ -41,7 +37,7 @@ function mayUseContext({ client }: Caller): boolean {
 
 /** Makes one attempt at a push of one message. */
 async function pushShared(caller: Caller, item: EncodedItem): Promise<PushResult[]> {
-  const collectors = active.get(caller.checks) ?? new Map<string, Collector<PushResult | undefined>>();
+  const collectors = active.get(caller.checks) ?? new Map<string, Collector<EncodedItem, PushResult | undefined>>();
   active.set(caller.checks, collectors);
   const destination = `${item.queue}\0${item.partition ?? ''}`;
   const collector = collectors.get(destination);
@@ -50,7 +46,7 @@ async function pushShared(caller: Caller, item: EncodedItem): Promise<PushResult
     return result ? [result] : pushOnce(caller, [item]);
   }
   if (collector) return collector.run(() => pushOnce(caller, [item]));
-  const fresh = new Collector<PushResult | undefined>(LIMITS, (batch) => pushTogether(caller, batch));
+  const fresh = new Collector<EncodedItem, PushResult | undefined>(LIMITS, itemLength, (batch) => pushTogether(caller, batch));
   collectors.set(destination, fresh);
   const results = fresh.run(() => pushOnce(caller, [item]));
   void fresh.idle().then(() => collectors.delete(destination));
@@ -58,13 +54,13 @@ async function pushShared(caller: Caller, item: EncodedItem): Promise<PushResult
 }
 
 /** Makes one request. A message that gets no result needs a request of its own. */
-async function pushTogether(caller: Caller, batch: Collected<PushResult | undefined>[]): Promise<void> {
+async function pushTogether(caller: Caller, batch: Collected<EncodedItem, PushResult | undefined>[]): Promise<void> {
   let results: PushResult[] = [];
   try {
     results = await pushOnce(caller, batch.map(({ item }) => item));
   } catch (error) {
     if (error instanceof ItemsFailed) results = error.results;
-    else if (transient(error)) return batch.forEach(({ reject }) => reject(error));
+    else if (isSharedError(error, batch)) return batch.forEach(({ reject }) => reject(error));
   }
   for (const [i, { resolve }] of batch.entries()) {
     resolve(results.length === batch.length && results[i].status !== 'failed' ? { ...results[i], index: 0 } : undefined);

@@ -9,6 +9,7 @@ import type { JobOutput, Span } from '../worker/lease.js';
 import { deliverOutput, lostOutput } from '../worker/output.js';
 import { stopExcuses } from '../worker/stop.js';
 import { mayRetry } from '../worker/task-failure.js';
+import { JournalCalls } from './journal-calls.js';
 import { DatabaseJournal } from './journal.js';
 import { toTaskMessage, type TaskMessage } from './message.js';
 import { Progress } from './progress.js';
@@ -23,6 +24,8 @@ export type JobHandler<T, R> = (payload: T, message: TaskMessage<T>) => R | Prom
 export type TaskHandler<T, R> = (payload: T, message: Delivered<T>) => R | Promise<R>;
 
 const MAX_OUTPUT_BYTES = 65536;
+
+const journalCalls = new WeakMap<WorkerBase, JournalCalls>();
 
 /** Returns the calls of a task's handler. */
 export function taskCalls<T, R>(handler: StepHandler<T, R>, options: SchemaOptions<T> & { steps?: boolean }, definition: QueueDefinition): Calls {
@@ -39,11 +42,13 @@ export function taskCalls<T, R>(handler: StepHandler<T, R>, options: SchemaOptio
         span.lease.flushProgress = () => own.flush();
         await own.set(value);
       };
-      const delivery = new StepDelivery(options.steps ? stepJob(worker, span) : undefined);
+      const shared = options.steps ? journalCallsOf(worker) : undefined;
+      const delivery = new StepDelivery(shared && stepJob(worker, span, shared));
       const job = { queue: worker.queue, setProgress, isCanceled: () => span.lease.hasCanceled(span.start, span.end) };
       const calls = singleCalls<T>(async (message) => void (output = await delivery.call(handler, toTaskMessage(message, job))), options);
       const ownOutput: OwnOutput = { message: span.lease.messages[span.start] };
       ownOutputs.set(span.lease.id, ownOutput);
+      if (shared) shared.running++;
       try {
         await calls.handle(worker, span, undefined);
         delivery.throwIfStopped();
@@ -51,6 +56,7 @@ export function taskCalls<T, R>(handler: StepHandler<T, R>, options: SchemaOptio
         span.stepRetry = delivery.retry;
         throw delivery.errorAfter(error);
       } finally {
+        if (shared) shared.running--;
         ownOutputs.delete(span.lease.id);
         [ended, span.lease.flushProgress] = [true, undefined];
         if (progress) await progress.close();
@@ -61,11 +67,17 @@ export function taskCalls<T, R>(handler: StepHandler<T, R>, options: SchemaOptio
   };
 }
 
-function stepJob(worker: WorkerBase, span: Span): StepJob {
+function journalCallsOf(worker: WorkerBase): JournalCalls {
+  const calls = journalCalls.get(worker) ?? new JournalCalls(worker.caller);
+  journalCalls.set(worker, calls);
+  return calls;
+}
+
+function stepJob(worker: WorkerBase, span: Span, calls: JournalCalls): StepJob {
   const { lease, start } = span;
   const message = lease.messages[start];
   return {
-    journal: new DatabaseJournal(worker.caller, message, reference(worker.queue, message.partition, message.transactionId, message.offset ?? '')),
+    journal: new DatabaseJournal(worker.caller, calls, message, reference(worker.queue, message.partition, message.transactionId, message.offset ?? '')),
     isStopping: () => worker.stopping.signal.aborted,
     isAboutToStop: (error) => stopExcuses(worker, lease, span.attempt, error),
     isLeaseLost: () => lease.hold === 'dropped',

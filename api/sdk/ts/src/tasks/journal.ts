@@ -1,13 +1,14 @@
 import type { Call, Caller } from '../core/caller.js';
 import { RegentError } from '../core/errors.js';
 import { transient } from '../core/retry.js';
-import { awaitEntry, listChildren, openJournal, recordResult, reopenEntry, spawnJobs } from '../gen/sdk.gen.js';
+import { awaitEntry, listChildren, reopenEntry, spawnJobs } from '../gen/sdk.gen.js';
 import type {
   AwaitRequest, AwaitResponse, ChildPage, OpenJournalResponse, PoppedMessage, RecordResultResponse, ReopenRequest, SpawnRequest, SpawnResponse,
 } from '../gen/types.gen.js';
 import type { TransactionHandle } from '../sql/adapters.js';
 import { DatabaseTransaction } from '../sql/within.js';
 import type { EncodedJob, JobStore } from './job-store.js';
+import type { JournalCalls } from './journal-calls.js';
 
 /** Identifies a call. number counts the earlier waits of its run for the same kind and name. */
 export interface EntryKey {
@@ -69,6 +70,7 @@ export class DatabaseJournal implements Journal {
 
   constructor(
     private readonly caller: Caller,
+    private readonly calls: JournalCalls,
     { partitionId, offset = 0, leaseId, consumerGroup }: PoppedMessage,
     private readonly reference: string,
   ) {
@@ -76,12 +78,12 @@ export class DatabaseJournal implements Journal {
   }
 
   open(step?: string): Promise<OpenJournalResponse> {
-    return this.send((client) => openJournal({ client, body: { ...this.lease, step } }));
+    return this.calls.send('open', { ...this.lease, step }, isWorthRepeating);
   }
 
   record(name: string, call: number, result: { text: string } | StepError): Promise<RecordResultResponse> {
     const body = { ...this.lease, name, call, ...('text' in result ? { value: JSON.parse(result.text) as unknown } : result) };
-    return this.send((client) => recordResult({ client, body }));
+    return this.calls.send('record', body, isWorthRepeating);
   }
 
   within(handle: unknown): StepRecorder {
@@ -110,10 +112,14 @@ export class DatabaseJournal implements Journal {
     return this.send((client) => listChildren({ client, path: { reference: this.reference }, query: { name, after } }));
   }
 
-  /** Is Caller.read, except that a missing key is not worth waiting for in a worker's slot. */
   private send<D>(call: Call<D>): Promise<D> {
-    return this.caller.retry(() => this.caller.once(call), (error) => transient(error) && !isUndecryptable(error));
+    return this.caller.retry(() => this.caller.once(call), isWorthRepeating);
   }
+}
+
+/** A missing key is not worth waiting for in a worker's slot. */
+function isWorthRepeating(error: unknown): boolean {
+  return transient(error) && !isUndecryptable(error);
 }
 
 /** Reports whether the server lacks the key of a value in the journal. */
