@@ -643,6 +643,26 @@ class Async(StepsCase):
             job.wait(PATIENCE)
         self.assertEqual((len(self.ran), actions["open"], actions["record"]), (20, 1, 20))
 
+    def test_a_shared_request_has_the_context_of_the_worker(self) -> None:
+        token, tokens = contextvars.ContextVar("token", default="none"), set()
+        self.intercept(lambda request: tokens.add(token.get()) if journal_actions(request) else None)
+        together, stop = asyncio.Barrier(2), threading.Event()
+
+        async def body(_: int) -> None:
+            await together.wait()
+            await astep("a", int)
+
+        def work() -> None:
+            token.set("worker")
+            self.regent.work(stop=stop, no_signals=True)
+
+        jobs = self.task(body, concurrency=2).enqueue_many([1, 2])
+        self.enterContext(concurrent.futures.ThreadPoolExecutor()).submit(work)
+        self.addCleanup(stop.set)
+        for job in jobs:
+            job.wait(PATIENCE)
+        self.assertEqual(tokens, {"worker"})
+
     def test_a_replay_can_reach_the_steps_in_another_order(self) -> None:
         async def body(_: int) -> object:
             names = "cab" if self.failed else "abc"
