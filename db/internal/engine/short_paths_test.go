@@ -461,11 +461,12 @@ func (w *twin) run(now time.Time, sql string) (o twinOutcome) {
 		}
 	}
 	if failure := new(pgconn.PgError); errors.As(err, &failure) && strings.HasPrefix(failure.Code, "QN") {
-		o.results = append(o.results, failure.Error())
+		o.results = append(o.results, repeatKeyPattern.ReplaceAllString(failure.Error(), "%repeat/"))
 	} else {
 		require.NoError(w.t, err, sql)
 		o.rows = w.set(w.tables, false)
-		o.called = w.set(`SELECT f FROM unnest('{_append,_lock_pooled,_store_jobs,_push_spread,_scan_queue,_scan_list,_deliver,_advance_cursors,_open_messages,_store_step}'::text[]) f
+		o.called = w.set(`SELECT f FROM unnest('{_append,_lock_pooled,_store_jobs,_push_spread,_scan_queue,_scan_list,_deliver,_advance_cursors,
+			_open_messages,_store_step,_move_arrivals}'::text[]) f
 			WHERE pg_stat_get_xact_function_calls(f::regproc) > 0`)
 	}
 	w.exec("COMMIT")

@@ -194,6 +194,7 @@ func (r *statesRun) enqueueSome() {
 			r.recordEnqueued([]*enqueued{j}, []generated.EnqueuedJobV2{{Reference: j.reference, Duplicate: isDuplicate}})
 			continue
 		}
+		r.moveArrivals()
 		r.readLog(j.partition)
 		if j.message != nil {
 			r.replaceTimer(j)
@@ -277,6 +278,7 @@ func (r *statesRun) repeatsUnfinished(j *enqueued, m *storedMessage) bool {
 
 // readLogs calls readLog for the partitions that have grown.
 func (r *statesRun) readLogs() {
+	r.moveArrivals()
 	var heads map[string]int
 	require.NoError(r.t, r.conn.QueryRow(r.ctx, `SELECT json_object_agg(name, head_offset) FROM queen.partition_head`).Scan(&heads))
 	for _, partition := range slices.Sorted(maps.Keys(heads)) {
@@ -284,6 +286,11 @@ func (r *statesRun) readLogs() {
 			r.readLog(partition)
 		}
 	}
+}
+
+// moveArrivals does what maintenance would. TestModelArrivals compares jobs that have not been moved with those that have.
+func (r *statesRun) moveArrivals() {
+	r.exec(`SELECT queen.log_move_arrivals_step_v1()`)
 }
 
 // readLog learns the new messages of partitions. The header job, or else the payload, is the number of its job.
