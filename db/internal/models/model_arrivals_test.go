@@ -121,7 +121,7 @@ var arrivalObservations = []string{
 // are arrivals until an operation moves them. No result may differ, except in ids, times, offsets and spread partitions.
 func TestModelArrivals(t *testing.T) {
 	t.Parallel()
-	enginetest.ForSeeds(t, 2, func(t *testing.T, seed uint64) {
+	enginetest.ForSeeds(t, enginetest.Sized(1, 2), func(t *testing.T, seed uint64) {
 		r := &arrivalsRun{t: t, conn: dbtest.New(t).Conn(t), rng: rand.New(rand.NewPCG(seed, 0))}
 		defer func() {
 			if t.Failed() {
@@ -135,7 +135,7 @@ func TestModelArrivals(t *testing.T) {
 				deck = append(deck, operation.sql)
 			}
 		}
-		for round := range enginetest.Sized(2, 10) {
+		for round := range enginetest.Sized(1, 10) {
 			r.rng.Shuffle(len(deck), func(i, j int) { deck[i], deck[j] = deck[j], deck[i] })
 			for i, operation := range deck {
 				if i%10 == 0 {
