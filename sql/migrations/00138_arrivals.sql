@@ -11,7 +11,7 @@ CREATE TABLE queen.arrivals (
     payload text NOT NULL,
     canceled_for text[] COLLATE "C",
     canceled_at timestamptz,
-    signaled boolean,
+    signal_hash bigint,
     CONSTRAINT arrivals_pkey PRIMARY KEY (queue_id, position, id)
 ) WITH (toast_tuple_target = 8160, autovacuum_vacuum_scale_factor = 0, autovacuum_vacuum_threshold = 5000,
     autovacuum_vacuum_cost_delay = 0, vacuum_truncate = off);
@@ -22,7 +22,7 @@ COMMENT ON COLUMN queen.arrivals.position IS '65,536 times xid, plus the number 
 COMMENT ON COLUMN queen.arrivals.priority_base IS '0 for normal, 3000 for high and 6000 for low priority.';
 COMMENT ON COLUMN queen.arrivals.key IS 'The name of its partition, or NULL if any will do.';
 COMMENT ON COLUMN queen.arrivals.canceled_for IS 'The groups for which it is canceled. An empty name stands for all.';
-COMMENT ON COLUMN queen.arrivals.signaled IS 'True if job_journal has signals for it, which must follow it into the log.';
+COMMENT ON COLUMN queen.arrivals.signal_hash IS 'The hash under which job_journal has signals for it, which must follow it into the log, or NULL.';
 
 CREATE TABLE queen.arrival_bounds (
     xid xid8 NOT NULL,

@@ -179,7 +179,7 @@ var shortPathOperations = []shortPathOperation{
 	{12, []string{"_move_arrivals"}, `SET LOCAL regent.arrivals = 0;
 		SELECT define_job_queue_v1('arrivals', '{"retryLimit": $small}'), pop_v1('arrivals', 100, $group, p_max_partitions => 0) WHERE $rarely;
 		SELECT enqueue_v2('arrivals', to_json(i), NULL, '{}') FROM generate_series(1, (1 + $small) * least($batch, 6)) i;
-		UPDATE arrivals SET headers = $headers, key = CASE WHEN $rarely THEN $key END, signaled = nullif($rarely AND $bool, false),
+		UPDATE arrivals SET headers = $headers, key = CASE WHEN $rarely THEN $key END, signal_hash = CASE WHEN $rarely AND $bool THEN 1 END,
 			(id, enqueued_at) = (SELECT _arrival_id(at, position), at FROM (SELECT now() - $small * $batch * interval '9 ms') t (at))
 		WHERE position % 2 = 0;
 		SELECT log_subscribe_v1('arrivals', $group);

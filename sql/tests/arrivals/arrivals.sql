@@ -140,4 +140,16 @@ BEGIN
     PERFORM queen.log_move_arrivals_step_v1();
     ASSERT NOT EXISTS (SELECT FROM queen.arrivals) AND NOT EXISTS (SELECT FROM queen.job_journal);
 END $$;
+
+-- They are also deleted if the queue's row has been reclaimed before the move.
+DO $$
+BEGIN
+    PERFORM queen.define_job_queue_v1('reclaimed', '{}');
+    PERFORM queen.signal_job_v1(j.reference, 'go') FROM queen.enqueue_v2('reclaimed', '1') j;
+    PERFORM queen.delete_queue_v1('reclaimed');
+    PERFORM queen.log_reclaim_step_v1(10000);
+    ASSERT NOT EXISTS (SELECT FROM queen.queues q WHERE q.name = 'reclaimed');
+    PERFORM queen.log_move_arrivals_step_v1();
+    ASSERT NOT EXISTS (SELECT FROM queen.job_journal), 'a signal has outlived its queue';
+END $$;
 ROLLBACK;

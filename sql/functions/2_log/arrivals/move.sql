@@ -46,7 +46,7 @@ BEGIN
         END IF;
         SELECT * INTO r_queue FROM queen.queues q WHERE q.id = p_queue_id;
         IF r_queue.id IS NULL OR r_queue.deleted_at IS NOT NULL THEN
-            PERFORM queen._drop_arrival_signals(r_queue, v_arrivals);
+            PERFORM queen._drop_arrival_signals(v_arrivals);
             EXIT;
         END IF;
         v_targets := queen._lock_targets(r_queue, v_arrivals, p_wait);
@@ -111,7 +111,7 @@ BEGIN
             ORDER BY w.first, (w.arrival).key, (w.arrival).priority_base, (w.arrival).position);
     END IF;
     SELECT array_agg(a.payload) AS payloads, array_agg(a.id::text) AS ids, array_agg(a.headers) AS headers,
-        tstzrange(min(a.enqueued_at), max(a.enqueued_at), '[]') AS enqueued, count(a.canceled_at) + count(a.signaled) AS marked
+        tstzrange(min(a.enqueued_at), max(a.enqueued_at), '[]') AS enqueued, count(a.canceled_at) + count(a.signal_hash) AS marked
     INTO r_items FROM unnest(p_arrivals) a;
     -- The ids are unique, and an empty array of message ids turns deduplication off.
     v_rows := queen._append(v_groups, v_partition_tids, r_items.payloads, r_items.ids, p_keys => NULL, p_trace_ids => NULL,

@@ -34,7 +34,7 @@ BEGIN
         sum(36 + octet_length(a.payload) + coalesce(octet_length(a.headers), 0)) AS bytes,
         min(a.id::text COLLATE "C") AS lowest, max(a.id::text COLLATE "C") AS highest,
         tstzrange(min(a.enqueued_at), max(a.enqueued_at), '[]') AS enqueued,
-        max(a.priority_base + num_nonnulls(a.key, a.canceled_at, a.signaled)) = 0 AS are_plain
+        max(a.priority_base + num_nonnulls(a.key, a.canceled_at, a.signal_hash)) = 0 AS are_plain
     INTO r_jobs
     FROM (
         SELECT free.* FROM unnest(queen._possible_positions()) r (positions) CROSS JOIN LATERAL (

@@ -68,7 +68,7 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._mark_signaled(r_arrival queen.arrivals) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    UPDATE queen.arrivals a SET signaled = true
+    UPDATE queen.arrivals a SET signal_hash = (SELECT queen._arrival_hash(q, r_arrival) FROM queen.queues q WHERE q.id = r_arrival.queue_id)
     WHERE (a.queue_id, a.position, a.id) = (r_arrival.queue_id, r_arrival.position, r_arrival.id);
     RETURN FOUND;
 END $$;
@@ -94,9 +94,9 @@ BEGIN
     FROM (SELECT unnest(p_arrivals) AS arrival, unnest(v_partition_ids) AS partition_id, unnest(v_offsets) AS at) moved
     WHERE NOT (moved.arrival).enqueued_at <@ queen._prompt_arrivals(p_rows[1].created_at) OR r_queue.numbered_partitions > 0
     ON CONFLICT DO NOTHING;
-    PERFORM queen._follow_fired(array_agg(queen._arrival_hash(r_queue, moved.arrival)), array_agg(moved.partition_id), array_agg(moved.at))
+    PERFORM queen._follow_fired(array_agg((moved.arrival).signal_hash), array_agg(moved.partition_id), array_agg(moved.at))
     FROM (SELECT unnest(p_arrivals) AS arrival, unnest(v_partition_ids) AS partition_id, unnest(v_offsets) AS at) moved
-    WHERE (moved.arrival).signaled;
+    WHERE (moved.arrival).signal_hash IS NOT NULL;
     INSERT INTO queen.log_cancellations (partition_id, "offset", queue_id, consumer_group, canceled_at)
     SELECT moved.partition_id, moved.at, r_queue.id, unnest((moved.arrival).canceled_for), (moved.arrival).canceled_at
     FROM (SELECT unnest(p_arrivals) AS arrival, unnest(v_partition_ids) AS partition_id, unnest(v_offsets) AS at) moved;
@@ -107,9 +107,9 @@ BEGIN
     END IF;
 END $$;
 
--- Deletes the signals of arrivals whose queue has been deleted.
-CREATE OR REPLACE FUNCTION queen._drop_arrival_signals(r_queue queen.queues, p_arrivals queen.arrivals[]) RETURNS void
+-- Deletes the signals of arrivals whose queue has been deleted. Its row may be gone too, so the hashes cannot be computed again.
+CREATE OR REPLACE FUNCTION queen._drop_arrival_signals(p_arrivals queen.arrivals[]) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    PERFORM queen._follow_ended_timer(queen._arrival_hash(r_queue, a), r_letter => NULL) FROM unnest(p_arrivals) a WHERE a.signaled;
+    PERFORM queen._follow_ended_timer(a.signal_hash, r_letter => NULL) FROM unnest(p_arrivals) a WHERE a.signal_hash IS NOT NULL;
 END $$;
