@@ -45,3 +45,15 @@ func TestMovedArrivalsCostNothingBesideAnOldTransaction(t *testing.T) {
 	enginetest.ExecAll(t, old, enginetest.Commit)
 	require.Equal(t, 1, enginetest.Scalar[int](t, d, `SELECT worked FROM queen.log_move_arrivals_step_v1()`))
 }
+
+// The rows that a transaction has deleted stay in the index until it ends, so each move must begin behind the previous one.
+func TestMovingAllArrivalsPassesEachOnce(t *testing.T) {
+	conn := dbtest.New(t).Conn(t)
+	enginetest.ExecAll(t, conn, `SELECT queen.define_job_queue_v1('q', '{}')`, `SELECT queen.enqueue_v2('q', '1') FROM generate_series(1, 5000)`,
+		enginetest.Begin, `SELECT queen._move_all_arrivals(id) FROM queen.queues`)
+	var left, read int
+	require.NoError(t, conn.QueryRow(t.Context(), `SELECT pg_stat_get_xact_tuples_returned('queen.arrivals_pkey'::regclass)`).Scan(&read))
+	require.NoError(t, conn.QueryRow(t.Context(), `SELECT count(*) FROM queen.arrivals`).Scan(&left))
+	require.Zero(t, left)
+	require.Less(t, read, 3*5000)
+}

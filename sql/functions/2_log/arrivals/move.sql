@@ -4,8 +4,9 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
 $$;
 
 /*
- * Appends the oldest arrivals of a queue to its log, and returns their number and their partitions. Those of a deleted queue
- * are dropped. An arrival stays if another transaction holds its row or the partition of its key, unless p_wait is true.
+ * Appends the oldest arrivals of a queue to its log, and returns their number, their partitions and the last position. Those of a
+ * deleted queue are dropped. An arrival stays if another transaction holds its row or the partition of its key, unless p_wait is
+ * true. p_positions restricts the search.
  *
  * A job was valid when it was enqueued, so it is stored even if its queue has been encrypted or ordered since.
  *
@@ -13,10 +14,11 @@ $$;
  * Isolation: READ COMMITTED.
  * Bounds:    _max_moved arrivals. It also passes over those that stay.
  */
-CREATE OR REPLACE FUNCTION queen._move_arrivals(p_queue_id uuid, p_wait boolean DEFAULT false, OUT moved integer, OUT partition_ids uuid[])
+CREATE OR REPLACE FUNCTION queen._move_arrivals(p_queue_id uuid, p_wait boolean DEFAULT false, p_positions int8multirange DEFAULT NULL,
+    OUT moved integer, OUT partition_ids uuid[], OUT last_position bigint)
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_positions int8multirange := queen._possible_positions();
+    v_positions int8multirange := coalesce(p_positions, queen._possible_positions());
     v_busy_keys text[] := '{}';
     v_arrivals queen.arrivals[];
     v_tids tid[];
@@ -61,6 +63,7 @@ BEGIN
     END LOOP;
     DELETE FROM queen.arrivals a WHERE a.ctid = ANY (v_tids);
     moved := cardinality(v_tids);
+    last_position := (v_arrivals[moved]).position;
 END $$;
 
 /*
@@ -72,14 +75,19 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._move_all_arrivals(p_queue_id uuid) RETURNS void
 LANGUAGE plpgsql VOLATILE STRICT AS $$
 DECLARE
+    v_positions int8multirange := queen._possible_positions();
     v_timeout text;
+    r_move record;
 BEGIN
     IF current_setting('transaction_read_only') = 'on' OR current_setting('transaction_isolation') <> 'read committed' THEN
         RETURN;
     END IF;
     v_timeout := queen._limit_lock_wait();
     LOOP
-        EXIT WHEN (queen._move_arrivals(p_queue_id, p_wait => true)).moved < queen._max_moved();
+        r_move := queen._move_arrivals(p_queue_id, p_wait => true, p_positions => v_positions);
+        EXIT WHEN r_move.moved < queen._max_moved();
+        -- The next move would otherwise pass all rows that this transaction has deleted.
+        v_positions := v_positions * int8multirange(int8range(r_move.last_position, NULL));
     END LOOP;
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
