@@ -152,4 +152,14 @@ BEGIN
     PERFORM queen.log_move_arrivals_step_v1();
     ASSERT NOT EXISTS (SELECT FROM queen.job_journal), 'a signal has outlived its queue';
 END $$;
+
+-- A group that asks for new messages gets none of the earlier jobs, even if they need several moves.
+DO $$
+BEGIN
+    PERFORM queen.define_job_queue_v1('backlog', '{}');
+    PERFORM queen.enqueue_v2('backlog', to_json(n)) FROM generate_series(0, queen._max_moved()) n;
+    FOR i IN 1..2 LOOP
+        ASSERT NOT EXISTS (SELECT FROM queen.pop_v1('backlog', 1, 'audit', p_subscription_mode => 'new')), 'an earlier job counts as new';
+    END LOOP;
+END $$;
 ROLLBACK;

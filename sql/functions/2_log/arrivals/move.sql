@@ -70,9 +70,9 @@ END $$;
  * Moves all arrivals of a queue, for an action that must find each job in the log. A preview does so too, because its time
  * decides which jobs the action includes. Nothing happens in a transaction that can only preview.
  *
- * Locks:     as _move_arrivals with p_wait; waits at most 5 s for each.
+ * Locks:     as _move_arrivals; with p_wait, it waits at most 5 s for each.
  */
-CREATE OR REPLACE FUNCTION queen._move_all_arrivals(p_queue_id uuid) RETURNS void
+CREATE OR REPLACE FUNCTION queen._move_all_arrivals(p_queue_id uuid, p_wait boolean DEFAULT true) RETURNS void
 LANGUAGE plpgsql VOLATILE STRICT AS $$
 DECLARE
     v_positions int8multirange := queen._possible_positions();
@@ -84,7 +84,7 @@ BEGIN
     END IF;
     v_timeout := queen._limit_lock_wait();
     LOOP
-        r_move := queen._move_arrivals(p_queue_id, p_wait => true, p_positions => v_positions);
+        r_move := queen._move_arrivals(p_queue_id, p_wait, v_positions);
         EXIT WHEN r_move.moved < queen._max_moved();
         -- The next move would otherwise pass all rows that this transaction has deleted.
         v_positions := v_positions * int8multirange(int8range(r_move.last_position, NULL));

@@ -78,6 +78,9 @@ BEGIN
         THEN NOT p_one_partition AND p_waited_ms IS NULL ELSE NOT p_one_partition OR p_conflation END) THEN
         -- A first pop that rolled back left no cursor, but its registration locked the queue row.
         r_pop.random_order := (SELECT queen._rolled_back(q.xmax) FROM queen.queues q WHERE q.id = r_loaded.queue_id);
+        IF r_loaded.records_completions THEN -- any that the move above has left would count as new
+            PERFORM queen._move_all_arrivals(r_loaded.queue_id, p_wait => false) WHERE (queen._subscription(r_pop)).mode = 'new';
+        END IF;
         PERFORM queen._register_unless_busy(r_pop, p_queue, p_conflation IS TRUE);
         r_loaded := queen._load_queue(r_pop, p_queue);
     END IF;
