@@ -9,6 +9,20 @@ import (
 	"context"
 )
 
+const moveArrivalsForRead = `-- name: MoveArrivalsForRead :one
+SELECT worked, done FROM queen.log_move_arrivals_step_v1()
+WHERE NOT EXISTS (SELECT FROM pg_catalog.pg_subscription_rel r WHERE r.srrelid = 'queen.arrivals'::regclass)
+`
+
+// MoveArrivalsForRead is MoveArrivalsStep for a request that only reads. It returns no row on the target of logical
+// replication, where its writes would conflict with those of the source.
+func (q *Queries) MoveArrivalsForRead(ctx context.Context) (StepRow, error) {
+	row := q.db.QueryRow(ctx, moveArrivalsForRead)
+	var i StepRow
+	err := row.Scan(&i.Worked, &i.Done)
+	return i, err
+}
+
 const moveArrivalsStep = `-- name: MoveArrivalsStep :one
 SELECT worked, done FROM queen.log_move_arrivals_step_v1()
 `

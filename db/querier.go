@@ -454,6 +454,9 @@ type Querier interface {
 	// MessageMode reports whether the matching partitions have consumers without a group, and how many named groups
 	// consume them.
 	MessageMode(ctx context.Context, arg MessageModeParams) (MessageModeRow, error)
+	// MoveArrivalsForRead is MoveArrivalsStep for a request that only reads. It returns no row on the target of logical
+	// replication, where its writes would conflict with those of the source.
+	MoveArrivalsForRead(ctx context.Context) (StepRow, error)
 	// MoveArrivalsStep moves the jobs that were enqueued in transactions, and that no pop has taken yet, into their
 	// partitions.
 	MoveArrivalsStep(ctx context.Context) (StepRow, error)

@@ -22,12 +22,13 @@ var showsLog = map[string]bool{
 const maxArrivalSteps = 20
 
 // moveArrivals moves the committed arrivals into the log. It fails only without a connection. The request can do without the move
-// if its role may only read or the disk is full, because the stored functions also find the jobs that have not been moved.
+// if its role may only read, the disk is full or the database is a replica, because the stored functions also find the jobs that
+// have not been moved.
 func (h *base) moveArrivals(ctx context.Context) error {
 	var step db.StepRow
 	for steps := 0; !step.Done && !h.cfg.ReadOnly && steps < maxArrivalSteps; steps++ {
 		err := h.pool.Read(ctx, func(ctx context.Context, q db.Querier) (err error) {
-			step, err = q.MoveArrivalsStep(ctx)
+			step, err = q.MoveArrivalsForRead(ctx)
 			return err
 		})
 		if dberr.Disconnected(err) || errors.Is(err, pool.ErrNoConnection) {

@@ -31,6 +31,18 @@ func TestRoutesShowAJobThatHasJustBeenCommitted(t *testing.T) {
 	}
 }
 
+// A move on the target would create rows that the source sends later, and that conflict would stop the replication.
+func TestRoutesMoveNoArrivalsOnTheTargetOfLogicalReplication(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	ts.Exec(defineAndArrive)
+	ts.Exec(`INSERT INTO pg_subscription_rel VALUES (0, 'queen.arrivals'::regclass, 'r')`) // a real subscription needs a second cluster
+	require.Contains(t, string(ts.Get("/api/v1/jobs/search?queue=q").Body), "first")
+	require.Zero(t, ts.QueryInt(`SELECT count(*) FROM queen.log_partitions`))
+	require.Zero(t, ts.QueryInt(`SELECT count(*) FROM queen.arrival_bounds`))
+	ts.Exec(`DELETE FROM pg_subscription_rel`)
+}
+
 func TestAnArrivalWakesEveryKindOfWaitingPop(t *testing.T) {
 	t.Parallel()
 	for _, configure := range []func(*api.Config){func(*api.Config) {}, apitest.WithoutListener} {
