@@ -122,6 +122,36 @@ func TestACancellationOrSignalFollowsAnArrivalThatIsBeingMoved(t *testing.T) {
 	}
 }
 
+// A pop tests for cancellations once, and can reach the partition of a moved job afterward.
+func TestTheMoveOfACanceledArrivalMakesPopsTestAgain(t *testing.T) {
+	r := enginetest.NewRace(t, defineTask)
+	const mark = `SELECT queen._cancellation_mark(id) FROM queen.queues`
+	r.Exec(`SELECT queen.cancel_job_v2($1)`, arrival(r, 1, `{}`))
+	before := enginetest.Scalar[int64](t, r.DB, mark)
+	r.A.Exec(t, enginetest.Begin)
+	r.A.Exec(t, moveArrivals)
+	r.Wants(r.B, mark, int64(-1))
+	require.Greater(t, enginetest.Scalar[int64](t, r.DB, `SELECT coalesce(pg_sequence_last_value('queen.cancellation_count'), 0)`), max(before, 0))
+}
+
+func TestACancellationByFilterWaitsForTheKeyOfAnArrival(t *testing.T) {
+	r := enginetest.NewRace(t, defineTask, `SELECT queen.push_v1('q', '0', 'a'); `+completeJobs)
+	r.A.Exec(t, enginetest.Begin)
+	r.A.Exec(t, arrive, 0, `{"partition": "a", "transactionId": "holds its key"}`)
+	reference := arrival(r, 1, withKey)
+	r.Blocked(r.B, `SELECT queen.cancel_jobs_step_v1('{"queue": "q", "state": "pending"}')`)
+	r.A.Exec(t, enginetest.RollBack)
+	r.Done(r.B)
+	require.Equal(t, "canceled", stateOfJob(r, reference))
+}
+
+// The procedure calls the step in a subtransaction, whose rows have another xmin.
+func TestMaintenanceWithoutAServerNarrowsTheBoundsOfArrivals(t *testing.T) {
+	r := enginetest.NewRace(t, defineTask)
+	r.Exec(`CALL queen.run_maintenance_v1()`)
+	r.Wants(r.B, `SELECT queen._possible_positions() <> queen._all_positions()`, true)
+}
+
 func TestASignalFromAnOldSnapshotIsNotLost(t *testing.T) {
 	r := enginetest.NewRace(t, defineTask)
 	reference := arrival(r, 1, `{}`)

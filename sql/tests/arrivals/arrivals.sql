@@ -135,6 +135,7 @@ BEGIN
     ASSERT NOT EXISTS (SELECT FROM queen.doctor_v1() d WHERE d.check_name = 'arrivals');
     UPDATE queen.arrivals SET enqueued_at = enqueued_at - interval '1 hour';
     ASSERT (SELECT d.object || ': ' || d.finding FROM queen.doctor_v1() d WHERE d.check_name = 'arrivals') LIKE 'queue gone: 1 job has not entered %';
+    ASSERT NOT EXISTS (SELECT FROM queen._doctor_arrivals(gen_random_uuid(), '1 minute')), 'another tenant learns of the queue';
     PERFORM queen.delete_queue_v1('gone');
     ASSERT pg_temp.state(v_reference) = 'unknown';
     PERFORM queen.log_move_arrivals_step_v1();
