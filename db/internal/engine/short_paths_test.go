@@ -174,15 +174,16 @@ var shortPathOperations = []shortPathOperation{
 	{4, []string{"_append"}, `SELECT enqueue_v2('task', '$small', $job::jsonb || $job::jsonb, '{"jobs": {}}'),
 		log_enqueue_v2('task', '{$n}', '{"expiresMs": 50}'::jsonb || $job::jsonb, false, $key, NULL, NULL)`},
 	{2, []string{"_store_jobs"}, `SET TRANSACTION ISOLATION LEVEL REPEATABLE READ;
-		SELECT enqueue_v2('task', '$n', nullif($job::jsonb, '{}'), '{"jobs": {}}'), enqueue_v2('task', '$n', '{"partition": "$n"}', '{"jobs": {}}')`},
-	// A worker's claim of arrivals. Their ids can lie below those of the previous ones.
-	{12, []string{"_move_arrivals"}, `SET LOCAL regent.arrivals = 0;
+		SELECT enqueue_v2('task', '$n', nullif($job::jsonb, '{}'), '{"jobs": {}}'),
+			enqueue_v2('task', '$n', '{"partition": "$n", "transactionId": "t$n"}', '{"jobs": {}}')`},
+	// A worker's claim of arrivals. Their ids can lie below those of the previous ones. A subscription would move them, so it comes first.
+	{12, []string{"_append_arrivals"}, `SET LOCAL regent.arrivals = 0;
 		SELECT define_job_queue_v1('arrivals', '{"retryLimit": $small}'), pop_v1('arrivals', 100, $group, p_max_partitions => 0) WHERE $rarely;
+		SELECT log_subscribe_v1('arrivals', $group);
 		SELECT enqueue_v2('arrivals', to_json(i), NULL, '{}') FROM generate_series(1, (1 + $small) * least($batch, 6)) i;
 		UPDATE arrivals SET headers = $headers, key = CASE WHEN $rarely THEN $key END, signal_hash = CASE WHEN $rarely AND $bool THEN 1 END,
 			(id, enqueued_at) = (SELECT _arrival_id(at, position), at FROM (SELECT now() - $small * $batch * interval '9 ms') t (at))
 		WHERE position % 2 = 0;
-		SELECT log_subscribe_v1('arrivals', $group);
 		SELECT log_claim_v1('arrivals', $group, ARRAY[q.id], '{0}', 1, CASE WHEN $rarely THEN 1 ELSE 100 END, replace($mode, 'none', 'ahead'), $seconds,
 			p_workers => CASE WHEN $bool THEN ARRAY(SELECT repeat('w', i % 3) FROM generate_series(1, 100) i) END, p_isolate_crashes => $bool,
 			p_unordered_batch => 1)
@@ -466,7 +467,7 @@ func (w *twin) run(now time.Time, sql string) (o twinOutcome) {
 		require.NoError(w.t, err, sql)
 		o.rows = w.set(w.tables, false)
 		o.called = w.set(`SELECT f FROM unnest('{_append,_lock_pooled,_store_jobs,_push_spread,_scan_queue,_scan_list,_deliver,_advance_cursors,
-			_open_messages,_store_step,_move_arrivals}'::text[]) f
+			_open_messages,_store_step,_append_arrivals}'::text[]) f
 			WHERE pg_stat_get_xact_function_calls(f::regproc) > 0`)
 	}
 	w.exec("COMMIT")
