@@ -163,4 +163,20 @@ BEGIN
         ASSERT NOT EXISTS (SELECT FROM queen.pop_v1('backlog', 1, 'audit', p_subscription_mode => 'new')), 'an earlier job counts as new';
     END LOOP;
 END $$;
+
+-- A worker that keeps up with its task does not receive a canceled arrival.
+DO $$
+DECLARE
+    v_claim text := $q$SELECT count(*) FROM queen._named_queue(queen._tenant(NULL), 'claimed') q,
+        queen.log_claim_v1('claimed', '__QUEUE_MODE__', ARRAY[q.id], '{0}', 1, 10, 'separate', p_unordered_batch => 1)$q$;
+    v_slices integer;
+BEGIN
+    PERFORM queen.define_job_queue_v1('claimed', '{}'), queen.log_subscribe_v1('claimed', '__QUEUE_MODE__');
+    PERFORM queen.enqueue_v2('claimed', '1');
+    EXECUTE v_claim INTO v_slices;
+    ASSERT v_slices = 1;
+    PERFORM queen.cancel_job_v2(j.reference) FROM queen.enqueue_v2('claimed', '2') j;
+    EXECUTE v_claim INTO v_slices;
+    ASSERT v_slices = 0, 'a canceled job was delivered';
+END $$;
 ROLLBACK;
