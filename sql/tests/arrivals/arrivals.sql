@@ -179,4 +179,13 @@ BEGIN
     EXECUTE v_claim INTO v_slices;
     ASSERT v_slices = 0, 'a canceled job was delivered';
 END $$;
+
+-- The doctor finds arrivals outside the bounds, as after a restore of data into a database whose maintenance has already run.
+DO $$
+BEGIN
+    PERFORM queen.define_job_queue_v1('restored', '{}'), queen._narrow_positions(true);
+    PERFORM queen.enqueue_v2('restored', '1');
+    UPDATE queen.arrivals SET xid = '3', position = queen._first_position('3'), enqueued_at = enqueued_at - interval '1 hour';
+    ASSERT (SELECT d.statement FROM queen.doctor_v1() d WHERE d.check_name = 'arrivals') = 'SELECT queen.repair_sequences_v1();', 'the job is hidden';
+END $$;
 ROLLBACK;

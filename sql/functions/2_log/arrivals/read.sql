@@ -1,4 +1,4 @@
--- Every search for arrivals goes through the functions of this file. All of them are inlined.
+-- Every search for arrivals, except the doctor's, goes through the functions of this file. All of them are inlined.
 
 -- Returns the arrivals of a queue from a position on, in order.
 CREATE OR REPLACE FUNCTION queen._arrivals(p_queue_id uuid, p_from bigint DEFAULT 0) RETURNS SETOF queen.arrivals
