@@ -53,8 +53,8 @@ CREATE TABLE queen.arrivals (
     -- The groups for which it is canceled. An empty name stands for all.
     canceled_for text[] COLLATE "C",
     canceled_at timestamp with time zone,
-    -- True if job_journal has signals for it, which must follow it into the log.
-    signaled boolean,
+    -- The hash under which job_journal has signals for it, which must follow it into the log, or NULL.
+    signal_hash bigint,
     CONSTRAINT arrivals_pkey PRIMARY KEY (queue_id, "position", id)
 ) WITH (toast_tuple_target=8160, autovacuum_vacuum_scale_factor=0, autovacuum_vacuum_threshold=5000, autovacuum_vacuum_cost_delay=0, vacuum_truncate=off);
 CREATE INDEX arrivals_xid_idx ON queen.arrivals USING btree (xid) WITH (deduplicate_items=off);
