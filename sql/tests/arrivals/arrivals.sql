@@ -135,9 +135,57 @@ BEGIN
     ASSERT NOT EXISTS (SELECT FROM queen.doctor_v1() d WHERE d.check_name = 'arrivals');
     UPDATE queen.arrivals SET enqueued_at = enqueued_at - interval '1 hour';
     ASSERT (SELECT d.object || ': ' || d.finding FROM queen.doctor_v1() d WHERE d.check_name = 'arrivals') LIKE 'queue gone: 1 job has not entered %';
+    ASSERT NOT EXISTS (SELECT FROM queen._doctor_arrivals(gen_random_uuid(), '1 minute')), 'another tenant learns of the queue';
     PERFORM queen.delete_queue_v1('gone');
     ASSERT pg_temp.state(v_reference) = 'unknown';
     PERFORM queen.log_move_arrivals_step_v1();
     ASSERT NOT EXISTS (SELECT FROM queen.arrivals) AND NOT EXISTS (SELECT FROM queen.job_journal);
+END $$;
+
+-- They are also deleted if the queue's row has been reclaimed before the move.
+DO $$
+BEGIN
+    PERFORM queen.define_job_queue_v1('reclaimed', '{}');
+    PERFORM queen.signal_job_v1(j.reference, 'go') FROM queen.enqueue_v2('reclaimed', '1') j;
+    PERFORM queen.delete_queue_v1('reclaimed');
+    PERFORM queen.log_reclaim_step_v1(10000);
+    ASSERT NOT EXISTS (SELECT FROM queen.queues q WHERE q.name = 'reclaimed');
+    PERFORM queen.log_move_arrivals_step_v1();
+    ASSERT NOT EXISTS (SELECT FROM queen.job_journal), 'a signal has outlived its queue';
+END $$;
+
+-- A group that asks for new messages gets none of the earlier jobs, even if they need several moves.
+DO $$
+BEGIN
+    PERFORM queen.define_job_queue_v1('backlog', '{}');
+    PERFORM queen.enqueue_v2('backlog', to_json(n)) FROM generate_series(0, queen._max_moved()) n;
+    FOR i IN 1..2 LOOP
+        ASSERT NOT EXISTS (SELECT FROM queen.pop_v1('backlog', 1, 'audit', p_subscription_mode => 'new')), 'an earlier job counts as new';
+    END LOOP;
+END $$;
+
+-- A worker that keeps up with its task does not receive a canceled arrival.
+DO $$
+DECLARE
+    v_claim text := $q$SELECT count(*) FROM queen._named_queue(queen._tenant(NULL), 'claimed') q,
+        queen.log_claim_v1('claimed', '__QUEUE_MODE__', ARRAY[q.id], '{0}', 1, 10, 'separate', p_unordered_batch => 1)$q$;
+    v_slices integer;
+BEGIN
+    PERFORM queen.define_job_queue_v1('claimed', '{}'), queen.log_subscribe_v1('claimed', '__QUEUE_MODE__');
+    PERFORM queen.enqueue_v2('claimed', '1');
+    EXECUTE v_claim INTO v_slices;
+    ASSERT v_slices = 1;
+    PERFORM queen.cancel_job_v2(j.reference) FROM queen.enqueue_v2('claimed', '2') j;
+    EXECUTE v_claim INTO v_slices;
+    ASSERT v_slices = 0, 'a canceled job was delivered';
+END $$;
+
+-- The doctor finds arrivals outside the bounds, as after a restore of data into a database whose maintenance has already run.
+DO $$
+BEGIN
+    PERFORM queen.define_job_queue_v1('restored', '{}'), queen._narrow_positions(true);
+    PERFORM queen.enqueue_v2('restored', '1');
+    UPDATE queen.arrivals SET xid = '3', position = queen._first_position('3'), enqueued_at = enqueued_at - interval '1 hour';
+    ASSERT (SELECT d.statement FROM queen.doctor_v1() d WHERE d.check_name = 'arrivals') = 'SELECT queen.repair_sequences_v1();', 'the job is hidden';
 END $$;
 ROLLBACK;

@@ -4,8 +4,9 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
 $$;
 
 /*
- * Appends the oldest arrivals of a queue to its log, and returns their number and their partitions. Those of a deleted queue
- * are dropped. An arrival stays if another transaction holds its row or the partition of its key, unless p_wait is true.
+ * Appends the oldest arrivals of a queue to its log, and returns their number, their partitions and the last position. Those of a
+ * deleted queue are dropped. An arrival stays if another transaction holds its row or the partition of its key, unless p_wait is
+ * true. p_positions restricts the search.
  *
  * A job was valid when it was enqueued, so it is stored even if its queue has been encrypted or ordered since.
  *
@@ -13,10 +14,11 @@ $$;
  * Isolation: READ COMMITTED.
  * Bounds:    _max_moved arrivals. It also passes over those that stay.
  */
-CREATE OR REPLACE FUNCTION queen._move_arrivals(p_queue_id uuid, p_wait boolean DEFAULT false, OUT moved integer, OUT partition_ids uuid[])
+CREATE OR REPLACE FUNCTION queen._move_arrivals(p_queue_id uuid, p_wait boolean DEFAULT false, p_positions int8multirange DEFAULT NULL,
+    OUT moved integer, OUT partition_ids uuid[], OUT last_position bigint)
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_positions int8multirange := queen._possible_positions();
+    v_positions int8multirange := coalesce(p_positions, queen._possible_positions());
     v_busy_keys text[] := '{}';
     v_arrivals queen.arrivals[];
     v_tids tid[];
@@ -46,7 +48,7 @@ BEGIN
         END IF;
         SELECT * INTO r_queue FROM queen.queues q WHERE q.id = p_queue_id;
         IF r_queue.id IS NULL OR r_queue.deleted_at IS NOT NULL THEN
-            PERFORM queen._drop_arrival_signals(r_queue, v_arrivals);
+            PERFORM queen._drop_arrival_signals(v_arrivals);
             EXIT;
         END IF;
         v_targets := queen._lock_targets(r_queue, v_arrivals, p_wait);
@@ -61,25 +63,31 @@ BEGIN
     END LOOP;
     DELETE FROM queen.arrivals a WHERE a.ctid = ANY (v_tids);
     moved := cardinality(v_tids);
+    last_position := (v_arrivals[moved]).position;
 END $$;
 
 /*
  * Moves all arrivals of a queue, for an action that must find each job in the log. A preview does so too, because its time
  * decides which jobs the action includes. Nothing happens in a transaction that can only preview.
  *
- * Locks:     as _move_arrivals with p_wait; waits at most 5 s for each.
+ * Locks:     as _move_arrivals; with p_wait, it waits at most 5 s for each.
  */
-CREATE OR REPLACE FUNCTION queen._move_all_arrivals(p_queue_id uuid) RETURNS void
+CREATE OR REPLACE FUNCTION queen._move_all_arrivals(p_queue_id uuid, p_wait boolean DEFAULT true) RETURNS void
 LANGUAGE plpgsql VOLATILE STRICT AS $$
 DECLARE
+    v_positions int8multirange := queen._possible_positions();
     v_timeout text;
+    r_move record;
 BEGIN
     IF current_setting('transaction_read_only') = 'on' OR current_setting('transaction_isolation') <> 'read committed' THEN
         RETURN;
     END IF;
     v_timeout := queen._limit_lock_wait();
     LOOP
-        EXIT WHEN (queen._move_arrivals(p_queue_id, p_wait => true)).moved < queen._max_moved();
+        r_move := queen._move_arrivals(p_queue_id, p_wait, v_positions);
+        EXIT WHEN r_move.moved < queen._max_moved();
+        -- The next move would otherwise pass all rows that this transaction has deleted.
+        v_positions := v_positions * int8multirange(int8range(r_move.last_position, NULL));
     END LOOP;
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
@@ -111,7 +119,7 @@ BEGIN
             ORDER BY w.first, (w.arrival).key, (w.arrival).priority_base, (w.arrival).position);
     END IF;
     SELECT array_agg(a.payload) AS payloads, array_agg(a.id::text) AS ids, array_agg(a.headers) AS headers,
-        tstzrange(min(a.enqueued_at), max(a.enqueued_at), '[]') AS enqueued, count(a.canceled_at) + count(a.signaled) AS marked
+        tstzrange(min(a.enqueued_at), max(a.enqueued_at), '[]') AS enqueued, count(a.canceled_at) + count(a.signal_hash) AS marked
     INTO r_items FROM unnest(p_arrivals) a;
     -- The ids are unique, and an empty array of message ids turns deduplication off.
     v_rows := queen._append(v_groups, v_partition_tids, r_items.payloads, r_items.ids, p_keys => NULL, p_trace_ids => NULL,
