@@ -84,5 +84,5 @@ func TestArrivalsAreVisibleOnAStandbyAndSurviveItsPromotion(t *testing.T) {
 	promoted.Exec(`SELECT pg_reload_conf()`)
 	promoted.Exec(`SELECT queen.enqueue_v2('q', '"fourth"')`)
 	promoted.Exec(`SELECT queen._narrow_positions(true)`)
-	require.ElementsMatch(t, []string{`"first"`, `"second"`, `"third"`, `"fourth"`}, apitest.Payloads(promoted.Take("q", "batch=10&partitions=10")))
+	require.ElementsMatch(t, []string{"first", "second", "third", "fourth"}, apitest.Payloads(promoted.Take("q", "batch=10&partitions=10")))
 }

@@ -336,7 +336,7 @@ var functionArguments = map[string]string{
 }
 
 // serverWideFunctions work on all tenants, so a tenant's session must not call them.
-var serverWideFunctions = []string{"log_purge_hashes_step_v1",
+var serverWideFunctions = []string{"log_purge_hashes_step_v1", "log_move_arrivals_step_v1",
 	"log_sweep_step_v1", "log_sweep_many_step_v1", "log_feed_step_v1", "log_list_feeds_v1", "log_index_times_step_v1",
 	"log_fire_timers_step_v1", "get_timer_backlog_v1", "get_schedule_backlog_v1", "delete_sink_v1",
 	"log_compact_step_v1", "log_purge_dead_letters_step_v1", "get_maintenance_v1", "set_maintenance_v1", "log_expire_stream_state_step_v1",

@@ -5,7 +5,7 @@
  * Locks:     as _move_arrivals and _narrow_positions. Never waits.
  * Isolation: READ COMMITTED only.
  * Bounds:    100 queues or 2,000 arrivals. It also passes over those that stay.
- * Raises:    QN400 at another isolation level.
+ * Raises:    QN400 at another isolation level; QN403 unless the session may act for the default tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_move_arrivals_step_v1() RETURNS SETOF queen.step_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
@@ -19,7 +19,7 @@ DECLARE
     v_cost integer := 0;
     r_out queen.step_row := ROW(0, true);
 BEGIN
-    PERFORM queen._require_read_committed();
+    PERFORM queen._require_whole_server(), queen._require_read_committed();
     -- A loop, so that the arrivals behind a large backlog are not read.
     WHILE r_out.done LOOP
         SELECT a.queue_id, a.xid INTO v_queue_id, v_from FROM queen._all_arrivals(v_from) a WHERE a.queue_id <> ALL (v_visited) LIMIT 1;
