@@ -245,6 +245,6 @@ func (s site) populateTask(name string) {
 func (s site) contents() (hashes map[string]string) {
 	require.NoError(s.t, s.db.Pool.QueryRow(s.t.Context(), `
 		SELECT json_object_agg(tablename, md5(query_to_xml(format('SELECT t::text FROM %I.%I t ORDER BY 1', schemaname, tablename), true, false, '')::text))
-		FROM pg_tables WHERE schemaname IN ('queen', 'queen_streams') AND tablename NOT IN ('api_keys', 'console_receipts')`).Scan(&hashes))
+		FROM pg_tables WHERE schemaname IN ('queen', 'queen_streams') AND tablename NOT IN ('api_keys', 'arrival_bounds', 'console_receipts')`).Scan(&hashes))
 	return hashes
 }
