@@ -432,7 +432,9 @@ func (d *fakeDatabase) CheckPartitions(_ context.Context, ids []uuid.UUID, group
 	d.calls["check"]++
 	d.rowsRead += len(ids)
 	for i, id := range ids {
-		rows = append(rows, d.partitions[id].state(groups[i], i)...)
+		if p := d.partitions[id]; p != nil { // the stored function returns no row for another id, such as that of a queue
+			rows = append(rows, p.state(groups[i], i)...)
+		}
 	}
 	return rows, nil
 }
