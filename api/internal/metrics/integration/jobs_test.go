@@ -70,6 +70,7 @@ func TestSeriesOfJobs(t *testing.T) {
 	ts.RefreshStats()
 	ts.PushOne("task", "p", `1`)
 	ts.Exec(`SELECT queen.enqueue_v1('task', '2', 'p')`)
+	ts.Exec(`SELECT queen.log_move_arrivals_step_v1()`)
 	ts.Exec(`UPDATE queen.log_segments SET created_at = created_at - interval '20 minutes'`)
 	ts.AckAll(ts.Take("task", "batch=1"), "completed")
 	ts.Exec(`SELECT queen.ack_v1(p.partition_id, ARRAY[p.transaction_id], p.lease_id, NULL, 'dlq') FROM queen.pop_v2('task', 1) p`)
