@@ -188,4 +188,13 @@ BEGIN
     UPDATE queen.arrivals SET xid = '3', position = queen._first_position('3'), enqueued_at = enqueued_at - interval '1 hour';
     ASSERT (SELECT d.statement FROM queen.doctor_v1() d WHERE d.check_name = 'arrivals') = 'SELECT queen.repair_sequences_v1();', 'the job is hidden';
 END $$;
+-- The status of an arrival shows its priority, and its signals follow it into the log.
+DO $$
+DECLARE
+    v_reference text := (SELECT e.reference FROM queen.enqueue_v2('urgent', '1', '{"priority": "high"}', '{}') e);
+BEGIN
+    ASSERT (SELECT j.partition LIKE 'Default-high-%' AND j."offset" IS NULL FROM queen.get_job_v2(v_reference) j);
+    PERFORM queen.signal_job_v1(v_reference, 'go'), queen.log_move_arrivals_step_v1();
+    ASSERT (SELECT count(*) = 1 FROM queen.get_job_v2(v_reference) j JOIN queen.job_journal e USING (partition_id, "offset") WHERE e.name = 'go');
+END $$;
 ROLLBACK;

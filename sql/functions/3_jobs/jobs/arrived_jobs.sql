@@ -18,7 +18,13 @@ LANGUAGE sql STABLE AS $$
     SELECT queen._encode_reference(p_queue, r_arrival.key, r_arrival.id::text, p_offset => NULL, p_deliver_at => r_arrival.enqueued_at)
 $$;
 
--- Returns the _job_hash of an arrival, under which its signals are stored.
+-- Returns the partition that the status of an arrival shows. Like that of a stored job, its name has the priority.
+CREATE OR REPLACE FUNCTION queen._arrival_partition(r_arrival queen.arrivals) RETURNS text
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT coalesce(r_arrival.key, queen._spread_name(nullif(r_arrival.priority_base, 0) + queen._last_pooled()), 'Default')
+$$;
+
+-- Returns the _job_hash of an arrival's reference.
 CREATE OR REPLACE FUNCTION queen._arrival_hash(r_queue queen.queues, r_arrival queen.arrivals) RETURNS bigint
 LANGUAGE sql STABLE AS $$
     SELECT queen._job_hash(r_queue.tenant_id, r_queue.name, coalesce(r_arrival.key, 'Default'), r_arrival.id::text)
@@ -33,7 +39,7 @@ DECLARE
     r_job queen.job_row_v2;
 BEGIN
     r_job.queue := p_queue;
-    r_job.partition := coalesce(r_arrival.key, 'Default');
+    r_job.partition := queen._arrival_partition(r_arrival);
     r_job.attempts := 0;
     r_job.limited := false;
     FOREACH r_job.consumer_group IN ARRAY coalesce(nullif(v_groups, '{}'), ARRAY[p_group]) LOOP
@@ -68,7 +74,10 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._mark_signaled(r_arrival queen.arrivals) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    UPDATE queen.arrivals a SET signal_hash = (SELECT queen._arrival_hash(q, r_arrival) FROM queen.queues q WHERE q.id = r_arrival.queue_id)
+    -- _signal_place computes this hash from the job's status.
+    UPDATE queen.arrivals a SET signal_hash = (
+        SELECT queen._job_hash(q.tenant_id, q.name, queen._arrival_partition(r_arrival), r_arrival.id::text)
+        FROM queen.queues q WHERE q.id = r_arrival.queue_id)
     WHERE (a.queue_id, a.position, a.id) = (r_arrival.queue_id, r_arrival.position, r_arrival.id);
     RETURN FOUND;
 END $$;
