@@ -191,9 +191,13 @@ END $$;
 -- The status of an arrival shows its priority, and its signals follow it into the log.
 DO $$
 DECLARE
-    v_reference text := (SELECT e.reference FROM queen.enqueue_v2('urgent', '1', '{"priority": "high"}', '{}') e);
+    v_reference text;
+    r_job queen.job_row_v2;
 BEGIN
-    ASSERT (SELECT j.partition LIKE 'Default-high-%' AND j."offset" IS NULL FROM queen.get_job_v2(v_reference) j);
+    PERFORM queen.define_job_queue_v1('urgent', '{}');
+    v_reference := queen.enqueue_v1('urgent', '1', p_priority => 'high');
+    SELECT * INTO r_job FROM queen.get_job_v2(v_reference);
+    ASSERT r_job.partition LIKE 'Default-high-%' AND r_job."offset" IS NULL, r_job;
     PERFORM queen.signal_job_v1(v_reference, 'go'), queen.log_move_arrivals_step_v1();
     ASSERT (SELECT count(*) = 1 FROM queen.get_job_v2(v_reference) j JOIN queen.job_journal e USING (partition_id, "offset") WHERE e.name = 'go');
 END $$;
