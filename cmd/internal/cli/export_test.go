@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
@@ -319,7 +320,10 @@ func TestLoadedJobsKeepTheirUniqueKeys(t *testing.T) {
 		file := clitest.WriteFile(t, exported(source))
 		require.Regexp(t, `"queued": ?3`, succeed(t, target, "", "push", copied, file).Out, name)
 		enqueue(copied)
-		require.Equal(t, 3, strings.Count(exported(copied), "\n"), "%s: each key is held", name)
+		// A duplicate that SQL has enqueued is listed until the server has dropped it.
+		for deadline := time.Now().Add(time.Minute); strings.Count(exported(copied), "\n") != 3; time.Sleep(100 * time.Millisecond) {
+			require.True(t, time.Now().Before(deadline), "%s: a key is not held:\n%s", name, exported(copied))
+		}
 		if name != "encrypted" {
 			require.Regexp(t, `"queued": ?3`, succeed(t, target, "", "push", name+" new", file).Out, name)
 		}

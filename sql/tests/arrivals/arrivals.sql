@@ -114,6 +114,48 @@ BEGIN
     END LOOP;
 END $$;
 
+-- A job keeps the time of its enqueue, however late it is moved, and also if other jobs have entered the log meanwhile.
+DO $$
+DECLARE
+    v_times text := $q$SELECT array_agg(j.enqueued_at ORDER BY j.payload::integer) FROM queen.jobs j WHERE j.task = 'outage'$q$;
+    v_before timestamptz[];
+    v_after timestamptz[];
+    v_between timestamptz;
+BEGIN
+    PERFORM queen.define_job_queue_v1('outage', '{}');
+    PERFORM queen.enqueue_v2('outage', '1'), queen.enqueue_v2('outage', '2', '{"partition": "k"}'), queen.enqueue_v2('outage', '3', '{"priority": "low"}');
+    UPDATE queen.arrivals SET began_at = began_at - interval '1 hour', enqueued_at = enqueued_at - interval '1 hour';
+    PERFORM queen.enqueue_v2('outage', '4');
+    v_between := clock_timestamp();
+    PERFORM queen.enqueue_v2('outage', '5'), queen.enqueue_v2('outage', '6', '{"partition": "k"}'), queen.enqueue_many_v2('outage', '{7}');
+    EXECUTE v_times INTO v_before;
+    ASSERT (SELECT s.safe_time <= v_before[1] AND s.held_by LIKE 'jobs that have not entered the log, %' FROM queen._safe_time('epoch') s),
+        'the archive could pass an arrival';
+
+    ASSERT queen.cancel_jobs_step_v1(jsonb_build_object('task', 'outage', 'to', v_between)) ->> 'changed' = '4';
+    ASSERT NOT EXISTS (SELECT FROM queen.arrivals);
+    ASSERT ARRAY(SELECT j.payload::integer FROM queen.jobs j WHERE j.task = 'outage' AND j.state = 'pending' ORDER BY 1) = '{5,6,7}';
+    EXECUTE v_times INTO v_after;
+    ASSERT v_after = v_before, format('%s became %s', v_before, v_after);
+END $$;
+
+-- A pop finds the most urgent job, or those of its key, behind more arrivals than one move takes.
+DO $$
+DECLARE
+    r_case record;
+BEGIN
+    FOR r_case IN
+        SELECT * FROM (VALUES ('high', NULL, '{"priority": "high"}', NULL), ('normal', '{"priority": "low"}', NULL, NULL),
+            ('key', NULL, '{"partition": "k"}', 'k')) c (task, earlier, wanted, key)
+    LOOP
+        PERFORM queen.define_job_queue_v1(r_case.task, '{}');
+        PERFORM queen.enqueue_v2(r_case.task, '0', r_case.earlier::jsonb) FROM generate_series(0, 2 * queen._max_moved());
+        PERFORM queen.enqueue_v2(r_case.task, '1', r_case.wanted::jsonb);
+        ASSERT (SELECT m.payload::text FROM queen.pop_v2(r_case.task, 1, NULL, r_case.key) m) = '1', r_case.task;
+        PERFORM queen.delete_queue_v1(r_case.task), queen.log_move_arrivals_step_v1();
+    END LOOP;
+END $$;
+
 -- The view has each of more arrivals than fit into a page once, beside the stored jobs.
 DO $$
 BEGIN

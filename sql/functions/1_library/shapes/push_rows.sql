@@ -134,6 +134,16 @@ SELECT
     NULL::text AS key,
     NULL::integer AS priority_base,
     NULL::integer AS jobs,
+    NULL::timestamptz AS since, -- when the first of them was enqueued
     NULL::uuid AS partition_id,
     NULL::tid AS partition_tid
+WHERE false;
+
+-- An arrival and its place in the log.
+CREATE OR REPLACE VIEW queen._moved_arrival AS
+SELECT
+    NULL::queen.arrivals AS arrival,
+    NULL::uuid AS partition_id,
+    NULL::bigint AS "offset",
+    NULL::boolean AS is_late -- the time in its reference does not lead to its segment
 WHERE false;

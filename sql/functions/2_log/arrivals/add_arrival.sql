@@ -14,8 +14,8 @@ CREATE OR REPLACE FUNCTION queen._add_arrival(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_earlier bigint := coalesce(nullif(current_setting('regent.arrivals', true), ''), '0')::bigint;
-    v_now timestamptz := clock_timestamp();
     v_xid xid8;
+    v_now timestamptz;
     v_position bigint;
     v_id uuid;
 BEGIN
@@ -23,12 +23,13 @@ BEGIN
         RETURN NULL;
     END IF;
     v_xid := pg_current_xact_id();
+    v_now := greatest(clock_timestamp(), now(), queen._clock_floor()); -- after the id, as _safe_time requires of a push
     v_position := queen._first_position(v_xid) + v_earlier;
     v_id := queen._arrival_id(v_now, v_position);
     -- A rollback to a savepoint undoes the setting together with the row.
     v_earlier := set_config('regent.arrivals', (v_earlier + 1::bigint)::text, true)::bigint;
-    INSERT INTO queen.arrivals (queue_id, id, position, xid, enqueued_at, priority_base, key, headers, payload)
-    VALUES (p_queue_id, v_id, v_position, v_xid, v_now, p_priority_base, p_key, p_headers, p_payload);
+    INSERT INTO queen.arrivals (queue_id, id, position, xid, began_at, enqueued_at, priority_base, key, headers, payload)
+    VALUES (p_queue_id, v_id, v_position, v_xid, now(), v_now, p_priority_base, p_key, p_headers, p_payload);
     IF queen._may_notify() THEN
         PERFORM queen._notify_push(p_queue_id, v_position);
     END IF;

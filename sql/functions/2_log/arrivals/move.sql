@@ -8,6 +8,9 @@ $$;
  * deleted queue are dropped. An arrival stays if another transaction holds its row or the partition of its key, unless p_wait is
  * true. p_positions restricts the search.
  *
+ * Each job keeps the time of its enqueue. The exception is for a pop that wants p_wanted jobs: if there are no more than that, and
+ * they are recent and have no key or priority, they share one segment with the present time, as in _claim_arrivals.
+ *
  * A job was valid when it was enqueued, so it is stored even if its queue has been encrypted or ordered since.
  *
  * Locks:     the arrivals FOR UPDATE, then as _lock_targets and _follow_arrivals. Without p_wait, it skips all locked rows.
@@ -15,7 +18,7 @@ $$;
  * Bounds:    _max_moved arrivals. It also passes over those that stay.
  */
 CREATE OR REPLACE FUNCTION queen._move_arrivals(p_queue_id uuid, p_wait boolean DEFAULT false, p_positions int8multirange DEFAULT NULL,
-    OUT moved integer, OUT partition_ids uuid[], OUT last_position bigint)
+    p_wanted integer DEFAULT 0, OUT moved integer, OUT partition_ids uuid[], OUT last_position bigint)
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_positions int8multirange := coalesce(p_positions, queen._possible_positions());
@@ -23,6 +26,7 @@ DECLARE
     v_arrivals queen.arrivals[];
     v_tids tid[];
     v_targets queen._arrival_target[];
+    v_share_segment boolean;
     v_is_blocked boolean;
     r_queue queen.queues;
 BEGIN
@@ -51,14 +55,22 @@ BEGIN
             PERFORM queen._drop_arrival_signals(v_arrivals);
             EXIT;
         END IF;
-        v_targets := queen._lock_targets(r_queue, v_arrivals, p_wait);
+        v_share_segment := r_queue.numbered_partitions > 0 OR cardinality(v_arrivals) <= p_wanted AND NOT EXISTS (
+            SELECT FROM unnest(v_arrivals) a
+            WHERE a.key IS NOT NULL OR a.priority_base <> 0 OR a.enqueued_at < lower(queen._prompt_arrivals((SELECT clock_timestamp()))));
+        v_targets := queen._lock_targets(r_queue, v_arrivals, p_wait, p_keep_times => NOT v_share_segment);
         SELECT v_busy_keys || array_agg(coalesce(t.key, '')), count(*) > 0 INTO v_busy_keys, v_is_blocked
         FROM unnest(v_targets) t WHERE t.partition_tid IS NULL;
         IF v_is_blocked AND r_queue.numbered_partitions > 0 THEN -- all arrivals have the same target
             RETURN;
         END IF;
         CONTINUE WHEN v_is_blocked;
-        partition_ids := queen._append_arrivals(r_queue, v_arrivals, v_targets);
+        IF v_share_segment THEN
+            PERFORM queen._append_arrivals(r_queue, v_arrivals, v_targets[1]);
+        ELSE
+            PERFORM queen._append_with_times(r_queue, v_arrivals, v_targets);
+        END IF;
+        partition_ids := ARRAY(SELECT t.partition_id FROM unnest(v_targets) t);
         EXIT;
     END LOOP;
     DELETE FROM queen.arrivals a WHERE a.ctid = ANY (v_tids);
@@ -92,46 +104,29 @@ BEGIN
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
 
--- Appends arrivals to the locked partitions of their targets, and returns the ids of those.
-CREATE OR REPLACE FUNCTION queen._append_arrivals(r_queue queen.queues, p_arrivals queen.arrivals[], p_targets queen._arrival_target[])
-RETURNS uuid[]
+/*
+ * Moves the arrivals of a queue before a pop, and returns their partitions. Of a backlog that needs several moves, it also takes
+ * the jobs that the pop must prefer to the oldest. For p_wanted, see _move_arrivals.
+ *
+ * Locks:     as _move_arrivals; never waits.
+ * Bounds:    two moves, and a search among 100,000 arrivals.
+ */
+CREATE OR REPLACE FUNCTION queen._move_for_pop(p_queue_id uuid, p_wanted integer DEFAULT 0) RETURNS uuid[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r_target queen._arrival_target;
-    v_groups queen._push_group[];
-    v_partition_tids tid[];
-    v_partition_ids uuid[];
-    v_count integer := 0;
-    r_items record;
-    v_rows queen.push_row[];
+    r_oldest record := queen._move_arrivals(p_queue_id, p_wanted => p_wanted);
+    v_may_have_low boolean;
+    v_urgent int8multirange;
 BEGIN
-    FOREACH r_target IN ARRAY p_targets LOOP
-        v_groups := array_append(v_groups, ROW(coalesce(cardinality(v_groups), 0), r_target.partition_id, v_count + 1,
-            v_count + r_target.jobs, r_queue.dedup_window_seconds, false, NULL, NULL)::queen._push_group);
-        v_partition_tids := array_append(v_partition_tids, r_target.partition_tid);
-        v_partition_ids := array_append(v_partition_ids, r_target.partition_id);
-        v_count := v_count + r_target.jobs;
-    END LOOP;
-    IF cardinality(p_targets) > 1 THEN -- the targets are in the order of their first arrivals
-        p_arrivals := ARRAY(
-            SELECT w.arrival
-            FROM (SELECT a AS arrival, min(a.position) OVER (PARTITION BY a.key, a.priority_base) AS first FROM unnest(p_arrivals) a) w
-            ORDER BY w.first, (w.arrival).key, (w.arrival).priority_base, (w.arrival).position);
+    IF r_oldest.moved < queen._max_moved() THEN
+        RETURN r_oldest.partition_ids;
     END IF;
-    SELECT array_agg(a.payload) AS payloads, array_agg(a.id::text) AS ids, array_agg(a.headers) AS headers,
-        tstzrange(min(a.enqueued_at), max(a.enqueued_at), '[]') AS enqueued, count(a.canceled_at) + count(a.signal_hash) AS marked
-    INTO r_items FROM unnest(p_arrivals) a;
-    -- The ids are unique, and an empty array of message ids turns deduplication off.
-    v_rows := queen._append(v_groups, v_partition_tids, r_items.payloads, r_items.ids, p_keys => NULL, p_trace_ids => NULL,
-        p_producer_subs => NULL, p_message_ids => '{}', p_headers => queen._unless_all_null(r_items.headers));
-    IF r_items.marked > 0 OR NOT r_items.enqueued <@ queen._prompt_arrivals(v_rows[1].created_at) OR r_queue.numbered_partitions > 0 THEN
-        PERFORM queen._follow_arrivals(r_queue, p_arrivals, v_rows);
-    END IF;
-    RETURN v_partition_ids;
+    v_may_have_low := queen._has_priorities(p_queue_id);
+    SELECT range_agg(queen._just(urgent.position)) INTO v_urgent
+    FROM (
+        SELECT backlog.position
+        FROM (SELECT a.position, a.priority_base FROM queen._arrivals(p_queue_id, r_oldest.last_position) a LIMIT 100000) backlog
+        WHERE backlog.priority_base = 3000 OR backlog.priority_base = 0 AND v_may_have_low
+        ORDER BY backlog.priority_base DESC, backlog.position LIMIT queen._max_moved()) urgent;
+    RETURN r_oldest.partition_ids || (SELECT m.partition_ids FROM queen._move_arrivals(p_queue_id, p_positions => coalesce(v_urgent, '{}')) m);
 END $$;
-
--- Returns when a job must have been enqueued to be found by that time in a segment with this timestamp. The function is inlined.
-CREATE OR REPLACE FUNCTION queen._prompt_arrivals(p_stamp timestamptz) RETURNS tstzrange
-LANGUAGE sql STABLE PARALLEL SAFE AS $$
-    SELECT tstzrange(p_stamp - interval '1 second', p_stamp, '[]')
-$$;

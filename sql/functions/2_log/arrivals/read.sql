@@ -1,4 +1,4 @@
--- Every search for arrivals, except the doctor's, goes through the functions of this file. All of them are inlined.
+-- Every search for arrivals, except the doctor's, goes through the functions of this file. All but the last are inlined.
 
 -- Returns the arrivals of a queue from a position on, in order.
 CREATE OR REPLACE FUNCTION queen._arrivals(p_queue_id uuid, p_from bigint DEFAULT 0) RETURNS SETOF queen.arrivals
@@ -71,3 +71,16 @@ LANGUAGE sql STABLE AS $$
     SELECT count(*), coalesce(sum(octet_length(concat(a.id, a.headers, a.payload))), 0), min(a.enqueued_at), max(a.enqueued_at)
     FROM queen._arrivals(p_queue_id) a
 $$;
+
+/*
+ * Returns a time before which no arrival of a queue, or of any if p_queue_id is NULL, was enqueued, or NULL if there is none. A move
+ * stores a job with the time of its enqueue, so whatever waits for the messages of open transactions must wait for this time too.
+ */
+CREATE OR REPLACE FUNCTION queen._arrivals_since(p_queue_id uuid) RETURNS timestamptz
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    IF p_queue_id IS NULL THEN
+        RETURN (SELECT a.began_at FROM queen._all_arrivals() a LIMIT 1);
+    END IF;
+    RETURN (SELECT a.began_at FROM queen._arrivals(p_queue_id) a LIMIT 1);
+END $$;

@@ -1,14 +1,15 @@
 /*
  * Computes the safe time: no segment with an earlier timestamp can still become visible. A push reads the clock after
- * its transaction has started and has an id, so the start of the oldest open transaction is a lower bound.
+ * its transaction has started and has an id, so the start of the oldest open transaction is a lower bound. A transaction
+ * counts as open until its arrivals have been moved.
  *
  * Some transactions may not be visible: those hidden by privileges, prepared ones, and those on a standby's primary.
  * The bound is then the newest clock mark whose transaction id is below all running ones (see _mark_clock), or
  * p_fallback if there is no such mark. A backward clock step invalidates no result as long as a mark is recorded
  * within the five-second margin.
  *
- * The order of reads matters: clock, session activity, prepared transactions. A transaction prepared in between
- * appears in one of the two lists; one in neither is already visible or has not started.
+ * The order of reads matters: clock, session activity, prepared transactions, arrivals. A transaction that is prepared or
+ * committed in between appears in one of these lists; one in none is already in the log or has not started.
  *
  * Isolation: READ COMMITTED: a later statement must see what committed before the activity was read.
  * Bounds:    one scan of the sessions and of at most a day of clock marks.
@@ -25,6 +26,7 @@ DECLARE
     r_oldest record;
     r_prepared record;
     v_mark timestamptz;
+    v_arrivals_since timestamptz;
 BEGIN
     PERFORM pg_stat_clear_snapshot(); -- activity is otherwise cached from the transaction's first read
     -- usesysid is NULL only for autovacuum. A walsender decodes with an old xact_start and has a transaction id only
@@ -52,9 +54,12 @@ BEGIN
     ELSE
         safe_time := least(v_bound, r_oldest.xact_start);
     END IF;
-    safe_time := greatest(safe_time, 'epoch'::timestamptz);
+    v_arrivals_since := queen._arrivals_since(p_queue_id => NULL);
+    safe_time := greatest(least(safe_time, v_arrivals_since), 'epoch'::timestamptz);
     IF safe_time < v_bound THEN
         held_by := CASE
+            WHEN safe_time = v_arrivals_since
+                THEN format('jobs that have not entered the log, the oldest since %s', queen._utc(v_arrivals_since))
             WHEN r_prepared.n > 0
                 THEN format('%s prepared transactions, the oldest since %s', r_prepared.n, queen._utc(r_prepared.since))
             WHEN r_oldest.hidden

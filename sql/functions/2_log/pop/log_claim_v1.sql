@@ -82,7 +82,7 @@ BEGIN
         v_slices := queen._pop(r_pop, p_partition_ids, v_listed_at);
     ELSE
         IF r_pop.records_completions OR r_pop.unordered THEN
-            PERFORM queen._move_arrivals(r_pop.queue_id);
+            PERFORM queen._move_for_pop(r_pop.queue_id);
         END IF;
         v_slices := queen._pop(r_pop, p_ids => NULL);
     END IF;
@@ -108,6 +108,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_slices queen.slice_row[];
     v_place integer;
+    v_wanted integer := 0;
     v_moved_to uuid[];
 BEGIN
     IF cardinality(p_ids) = 1 AND r_pop.unordered AND r_pop.conflates IS FALSE AND r_pop.separate_leases AND r_pop.unordered_batch = 1
@@ -116,9 +117,10 @@ BEGIN
         IF v_slices IS NOT NULL THEN
             RETURN v_slices;
         END IF;
+        v_wanted := r_pop.max_partitions;
     END IF;
     v_place := array_position(p_ids, r_pop.queue_id);
-    v_moved_to := (queen._move_arrivals(r_pop.queue_id)).partition_ids;
+    v_moved_to := queen._move_for_pop(r_pop.queue_id, v_wanted);
     -- _pop ignores the second occurrence of a partition.
     RETURN queen._pop(r_pop, p_ids[:v_place - 1] || p_ids[v_place + 1:] || v_moved_to, p_listed_at[:v_place - 1] || p_listed_at[v_place + 1:]);
 END $$;

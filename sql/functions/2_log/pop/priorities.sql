@@ -50,7 +50,7 @@ DECLARE
 BEGIN
     r_pop.by_priority := true;
     IF p_ids IS NOT NULL THEN -- the server may not have heard of an urgent arrival yet
-        PERFORM queen._move_arrivals(r_pop.queue_id);
+        PERFORM queen._move_for_pop(r_pop.queue_id);
     END IF;
     v_ids := queen._ready_with_prefix(r_pop, queen._spread_prefix('high'));
     IF v_ids IS NOT NULL THEN

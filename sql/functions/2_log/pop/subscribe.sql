@@ -52,8 +52,10 @@ DECLARE
     r_loaded queen._pop_request := queen._load_queue(r_pop, p_queue);
 BEGIN
     IF r_loaded.records_completions OR r_loaded.unordered THEN
-        IF current_setting('transaction_isolation') = 'read committed' THEN
-            PERFORM queen._move_arrivals(r_loaded.queue_id);
+        IF p_one_partition THEN -- its jobs can be anywhere among them
+            PERFORM queen._move_all_arrivals(r_loaded.queue_id, p_wait => false);
+        ELSIF current_setting('transaction_isolation') = 'read committed' THEN
+            PERFORM queen._move_for_pop(r_loaded.queue_id);
         END IF;
     END IF;
     -- The names of a registered group were checked when it registered.

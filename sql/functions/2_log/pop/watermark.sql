@@ -18,7 +18,7 @@ DECLARE
     c_first CONSTANT uuid := '00000000-0000-0000-0000-000000000000';
     r_old queen.consumer_watermarks;
     r_partition record;
-    v_mark timestamptz := queen._quiet_mark(); -- first, while this transaction may still have no id
+    v_mark timestamptz := queen._quiet_mark(p_queue_id); -- first, while this transaction may still have no id
     v_now timestamptz := clock_timestamp();
     v_at timestamptz;
     v_id uuid;
@@ -107,15 +107,15 @@ BEGIN
     ON CONFLICT (queue_id, consumer_group) DO NOTHING;
 END $$;
 
--- Returns the newest clock mark that precedes every running transaction, or NULL. Also calls _mark_clock, unless this
--- transaction already has an id.
-CREATE OR REPLACE FUNCTION queen._quiet_mark() RETURNS timestamptz
+-- Returns the newest clock mark that precedes every running transaction and the arrivals of a queue, or by default those of all
+-- queues. Returns NULL if there is none. Also calls _mark_clock, unless this transaction already has an id.
+CREATE OR REPLACE FUNCTION queen._quiet_mark(p_queue_id uuid DEFAULT NULL) RETURNS timestamptz
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_mark timestamptz;
 BEGIN
     SELECT m.marked_at INTO v_mark FROM queen.clock_marks m
-    WHERE m.xid < pg_snapshot_xmin(pg_current_snapshot())
+    WHERE m.xid < pg_snapshot_xmin(pg_current_snapshot()) AND m.marked_at <= (SELECT coalesce(queen._arrivals_since(p_queue_id), 'infinity'))
     ORDER BY m.marked_at DESC
     LIMIT 1;
     IF pg_current_xact_id_if_assigned() IS NULL THEN

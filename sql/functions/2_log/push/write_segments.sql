@@ -30,7 +30,6 @@ DECLARE
     v_hashed boolean[];
     v_heads queen._new_head[];
     v_rows queen.push_row[] := '{}';
-    v_until timestamptz;
 BEGIN
     FOREACH r_group IN ARRAY p_groups LOOP
         r_segment := queen._build_segment(r_group, p_payloads, p_ids, p_keys, p_headers);
@@ -83,19 +82,27 @@ BEGIN
     END IF;
 
     IF v_heads IS NOT NULL THEN
-        v_until := queen._rare_updates_until();
-        UPDATE queen.log_partitions p
-        SET last_write_at = greatest(p.last_write_at, date_trunc('second', h.last_stamp),
-                CASE WHEN v_until > h.last_stamp THEN queen._write_ahead(v_until, h.last_stamp, p) END),
-            last_offset = h.last_offset, last_stamp = h.last_stamp, last_cum = h.cum_bytes,
-            settled = queen._stays_settled(p.settled, p.last_stamp, h.last_stamp)
-                AND CASE WHEN v_until > h.last_stamp THEN queen._write_ahead(v_until, h.last_stamp, p) END IS NULL,
-            oldest_live_at = coalesce(p.oldest_live_at, h.first_stamp),
-            oldest_txn_at = coalesce(p.oldest_txn_at, h.first_stamp)
-        FROM unnest(v_heads) h
-        WHERE p.ctid = h.partition_tid;
+        PERFORM queen._record_heads(v_heads);
     END IF;
     RETURN v_rows;
+END $$;
+
+-- Updates the rows of partitions after a push. The caller holds them.
+CREATE OR REPLACE FUNCTION queen._record_heads(p_heads queen._new_head[]) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_until timestamptz := queen._rare_updates_until();
+BEGIN
+    UPDATE queen.log_partitions p
+    SET last_write_at = greatest(p.last_write_at, date_trunc('second', h.last_stamp),
+            CASE WHEN v_until > h.last_stamp THEN queen._write_ahead(v_until, h.last_stamp, p) END),
+        last_offset = h.last_offset, last_stamp = h.last_stamp, last_cum = h.cum_bytes,
+        settled = queen._stays_settled(p.settled, p.last_stamp, h.last_stamp)
+            AND CASE WHEN v_until > h.last_stamp THEN queen._write_ahead(v_until, h.last_stamp, p) END IS NULL,
+        oldest_live_at = coalesce(p.oldest_live_at, h.first_stamp),
+        oldest_txn_at = coalesce(p.oldest_txn_at, h.first_stamp)
+    FROM unnest(p_heads) h
+    WHERE p.ctid = h.partition_tid;
 END $$;
 
 -- Reports whether a partition row is settled after a push at p_stamp has updated it. The function is inlined.

@@ -83,32 +83,27 @@ BEGIN
 END $$;
 
 /*
- * Lets the cancellations, signals and references of arrivals follow them into the segments p_rows, which have them in this order.
+ * Lets the cancellations, signals and references of arrivals follow them into the log.
  *
- * A reference finds its job by the id, and after the deduplication window among the segments that follow its time. If the job was not
- * moved promptly, there may be too many of those, so its place is recorded like that of a timer's message.
+ * A reference finds its job by the id, and after the deduplication window among the segments that follow its time. If the job is
+ * late, there may be too many of those, so its place is recorded like that of a timer's message.
  *
  * Locks:     the caller holds the partitions. _cancellation_lock in shared mode.
  */
-CREATE OR REPLACE FUNCTION queen._follow_arrivals(r_queue queen.queues, p_arrivals queen.arrivals[], p_rows queen.push_row[]) RETURNS void
+CREATE OR REPLACE FUNCTION queen._follow_arrivals(r_queue queen.queues, p_moved queen._moved_arrival[]) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
-DECLARE
-    v_partition_ids uuid[];
-    v_offsets bigint[];
 BEGIN
-    SELECT array_agg(segment.partition_id), array_agg(segment.base_offset + frame.number) INTO v_partition_ids, v_offsets
-    FROM unnest(p_rows) segment CROSS JOIN LATERAL generate_series(0, segment.frames - 1) frame (number);
+    IF p_moved IS NULL THEN
+        RETURN;
+    END IF;
     INSERT INTO queen.log_timer_outcomes (job_hash, deliver_at, state, partition_id, "offset")
-    SELECT queen._arrival_hash(r_queue, moved.arrival), date_trunc('milliseconds', (moved.arrival).enqueued_at), 'fired', moved.partition_id, moved.at
-    FROM (SELECT unnest(p_arrivals) AS arrival, unnest(v_partition_ids) AS partition_id, unnest(v_offsets) AS at) moved
-    WHERE NOT (moved.arrival).enqueued_at <@ queen._prompt_arrivals(p_rows[1].created_at) OR r_queue.numbered_partitions > 0
+    SELECT queen._arrival_hash(r_queue, m.arrival), date_trunc('milliseconds', (m.arrival).enqueued_at), 'fired', m.partition_id, m."offset"
+    FROM unnest(p_moved) m WHERE m.is_late
     ON CONFLICT DO NOTHING;
-    PERFORM queen._follow_fired(array_agg((moved.arrival).signal_hash), array_agg(moved.partition_id), array_agg(moved.at))
-    FROM (SELECT unnest(p_arrivals) AS arrival, unnest(v_partition_ids) AS partition_id, unnest(v_offsets) AS at) moved
-    WHERE (moved.arrival).signal_hash IS NOT NULL;
+    PERFORM queen._follow_fired(array_agg((m.arrival).signal_hash), array_agg(m.partition_id), array_agg(m."offset"))
+    FROM unnest(p_moved) m WHERE (m.arrival).signal_hash IS NOT NULL;
     INSERT INTO queen.log_cancellations (partition_id, "offset", queue_id, consumer_group, canceled_at)
-    SELECT moved.partition_id, moved.at, r_queue.id, unnest((moved.arrival).canceled_for), (moved.arrival).canceled_at
-    FROM (SELECT unnest(p_arrivals) AS arrival, unnest(v_partition_ids) AS partition_id, unnest(v_offsets) AS at) moved;
+    SELECT m.partition_id, m."offset", r_queue.id, unnest((m.arrival).canceled_for), (m.arrival).canceled_at FROM unnest(p_moved) m;
     IF FOUND THEN
         -- A pop that has already found no cancellation in the queue must look again; see cancel_locks.sql.
         PERFORM pg_advisory_xact_lock_shared(queen._cancellation_lock(r_queue.id));

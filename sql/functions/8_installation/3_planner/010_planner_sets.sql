@@ -14,7 +14,7 @@ LANGUAGE sql IMMUTABLE AS $$
         -- that has grown since.
         ('frequent_calls',
             '{plan_cache_mode=force_generic_plan, enable_seqscan=off, enable_bitmapscan=off, jit=off}', ARRAY[
-            '_alert_watchers', '_follow_ended_timer', '_follow_fired', '_follow_redrives', '_forget_endings', '_forget_job_ids',
+            '_alert_watchers', '_arrivals_since', '_follow_ended_timer', '_follow_fired', '_follow_redrives', '_forget_endings', '_forget_job_ids',
             '_forget_journals', '_holder_state', '_move_all_arrivals', '_push_and_ack', '_request_cancel_hooks', '_run_bulk_action', '_select_jobs',
             '_states', 'ack_lease_v1', 'ack_offset_v1', 'ack_v1', 'adopt_task_v1', 'begin_step_v1', 'cancel_job_v2',
             'cancel_timer_v1', 'check_unencrypted_v1', 'count_task_jobs_v1', 'dead_letter_message_v1', 'delete_consumer_group_v1',
@@ -102,8 +102,8 @@ LANGUAGE sql IMMUTABLE AS $$
         -- _count_whole_queues, the estimated cost of rarely executed lookups would make the planner sort all
         -- partitions.
         ('index_order', '{enable_sort=off}', ARRAY[
-            '_changed_logs', '_changed_ranges', '_count_range', '_count_whole_queues', '_count_written', '_dead_letter_page', '_dead_letter_scope',
-            '_expand_letters', '_expand_messages', '_expand_timers', '_find_hashed', '_find_stored',
+            '_arrivals_since', '_changed_logs', '_changed_ranges', '_count_range', '_count_whole_queues', '_count_written', '_dead_letter_page',
+            '_dead_letter_scope', '_expand_letters', '_expand_messages', '_expand_timers', '_find_hashed', '_find_stored',
             '_first_open', '_has_functions', '_is_wide', '_kv_scan', '_matching_partitions', '_measure_kv_usage', '_message_marks',
             '_move_all_arrivals', '_needs_steps', '_newest_partitions', '_next_check_at', '_partitions_before', '_push', '_push_job',
             '_queues_with_new_dead_letters', '_scan_consumed', '_search_partitions', '_searched_partitions', '_seek_partitions',
