@@ -109,7 +109,6 @@ func TestBulkActionsOnJobsCoverTheFilterUpToThePreview(t *testing.T) {
 func TestOutageComesBeforeSmallerProblems(t *testing.T) {
 	s := newSite(t)
 	s.sql(`SELECT queen.define_job_queue_v1('idle' || i), queen.enqueue_v1('idle' || i, '1') FROM generate_series(1, 6) i`)
-	s.sql(`SELECT queen.log_move_arrivals_step_v1()`) // this server runs no maintenance
 	s.sql(`SELECT queen.define_job_queue_v1('emails', '{"retryBackoffMs": 3600000}')`)
 	s.sql(`SELECT queen.enqueue_many_v1('emails', array_fill('1'::json, '{30}'), '{"partition": "p"}')`)
 	s.sql(`SELECT queen.nack_v1(partition_id, array_agg(transaction_id), lease_id, p_error => 'refused on port 587', p_stack => 'in send_mail')

@@ -233,6 +233,29 @@ func TestNarrowedBoundsStrandNoArrival(t *testing.T) {
 	}
 }
 
+// A job that is moved late has an old timestamp, and a search passes over the partitions that were last written below the watermark.
+func TestNoWatermarkPassesAnArrival(t *testing.T) {
+	for name, advance := range map[string]string{
+		"advanced": `SELECT queen._advance_watermark(id, '__QUEUE_MODE__') FROM queen.queues`,
+		"started":  `SELECT queen._start_watermark(id, '__QUEUE_MODE__', queen._quiet_mark()) FROM queen.queues`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := enginetest.NewRace(t, defineTask)
+			r.Wants(r.A, popPayloads)
+			arrival(r, 1, withKey)
+			for _, statement := range []string{
+				`DELETE FROM queen.consumer_watermarks`,
+				`UPDATE queen.arrivals SET began_at = began_at - interval '1 hour', enqueued_at = enqueued_at - interval '1 hour'`,
+				`INSERT INTO queen.clock_marks (marked_at, xid) VALUES (now(), '3')`,
+				advance,
+			} {
+				r.A.Exec(t, statement)
+			}
+			r.Wants(r.A, popPayloads, int32(1))
+		})
+	}
+}
+
 func TestTheArrivalsOfABusyKeyHoldUpNoOthers(t *testing.T) {
 	t.Parallel()
 	for name, before := range map[string]string{"new": `SELECT`, "existing": `SELECT queen.push_v1('q', '0', 'a'); ` + completeJobs} {
