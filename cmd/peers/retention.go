@@ -13,7 +13,7 @@ import (
 
 // newRetentionCmd returns the command that measures a task together with the deletion of its finished jobs.
 func newRetentionCmd() *cobra.Command {
-	a := &application{applicationFlags: applicationFlags{client: "go", via: "client", task: true}}
+	a := &application{applicationFlags: applicationFlags{client: "go", task: true}}
 	counts := map[string]float64{}
 	setup := func(ctx context.Context, dsn string, o benchkit.Options) (benchkit.Target, error) {
 		o.Op = "e2e"
@@ -30,6 +30,7 @@ the run, which must begin well after the first deletion.`
 	m.addTreeFlag(&a.tree)
 	f := m.Flags()
 	f.StringVar(&a.systemName, "system", "regent", "regent or river")
+	f.StringVar(&a.via, "via", "client", "how to enqueue: client or transaction")
 	f.IntVar(&a.partitions, "keys", 0, "give each job one of so many keys, at random; River has the key only in its payload")
 	f.IntVar(&a.retentionSeconds, "retention", 60, "seconds for which a completed job is kept")
 	f.IntVar(&a.handlers, "handlers", 100, "handlers that run at once")
@@ -50,6 +51,8 @@ func (a *application) completeRetention(o *benchkit.Options) error {
 	switch {
 	case a.systemName != "regent" && a.systemName != "river":
 		return errors.New("--system must be regent or river")
+	case a.via != "client" && a.via != "transaction":
+		return errors.New("--via must be client or transaction")
 	case a.partitions < 0 || a.handlers < 1 || a.retentionSeconds < 1 || o.Batch != 1:
 		return errors.New("--keys must not be negative, --handlers and --retention must be at least 1, and --batch must be 1")
 	case o.Duration.Seconds() < 2*float64(a.retentionSeconds):
