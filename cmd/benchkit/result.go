@@ -37,17 +37,8 @@ type Result struct {
 	Instructions map[string]float64 `json:"instructions,omitempty"`
 	// Counts has figures that do not depend on the machine's speed, by their units.
 	Counts map[string]float64 `json:"counts,omitempty"`
-	// Waits is set if the latencies are the waits of jobs for their first start.
-	Waits *Waits `json:"waits,omitempty"`
 	// MissedRates lists the rates of the run, in messages per second, with which the target did not keep up.
 	MissedRates []int `json:"missedRates,omitempty"`
-}
-
-// Waits describes how long jobs waited for their first start.
-type Waits struct {
-	P90ms            float64 `json:"p90Ms"`
-	LatePercent      float64 `json:"latePercent"`      // of the jobs, including those that never started
-	UnstartedPercent float64 `json:"unstartedPercent"` // their waits end with the run, so percentiles may be too low
 }
 
 // Line is the result for a person.
@@ -80,7 +71,7 @@ func (r *Result) add(t tally) {
 	r.MessagesPerS = round(float64(t.messages)/t.elapsed.Seconds(), 1)
 	r.CallsPerS = round(float64(t.calls)/t.elapsed.Seconds(), 1)
 	slices.Sort(t.latencies)
-	r.P50ms, r.P99ms = Percentile(t.latencies, 0.50), Percentile(t.latencies, 0.99)
+	r.P50ms, r.P99ms = percentile(t.latencies, 0.50), percentile(t.latencies, 0.99)
 }
 
 // charge takes in what the database spent meanwhile.
@@ -110,8 +101,8 @@ func (r *Result) charge(before, after usage) {
 	}
 }
 
-// Percentile returns a percentile of sorted durations, in milliseconds.
-func Percentile(sorted []time.Duration, p float64) float64 {
+// percentile returns a percentile of sorted durations, in milliseconds.
+func percentile(sorted []time.Duration, p float64) float64 {
 	if len(sorted) == 0 {
 		return 0
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -27,7 +26,6 @@ type application struct {
 	system  system
 	server  *server // nil for a peer, and for Django, whose worker starts its own
 	process *process
-	log     io.Writer // nil for standard error
 
 	steps       int   // progress reports so far
 	history     int64 // messages that the fixture had already acknowledged or stored
@@ -57,9 +55,7 @@ func (a *application) start(ctx context.Context, dsn string, o benchkit.Options)
 		}
 		cfg.URL = a.server.url
 	}
-	cmd := a.command()
-	cmd.Stderr = a.log
-	if a.process, err = startProcess(ctx, cmd, cfg); err != nil {
+	if a.process, err = startProcess(ctx, a.command(), cfg); err != nil {
 		a.Close()
 		return nil, err
 	}

@@ -55,10 +55,10 @@ const storedOutputs = `SELECT count(*) FROM queen.kv WHERE namespace = 'regent.j
 func (s system) isRegent() bool { return s.clients == nil }
 
 type applicationFlags struct {
-	tree, systemName, client, via         string
-	partitions, spread, handlers, cpuRate int
-	task, unordered, batches              bool
-	returns, reconnect                    bool
+	tree, systemName, client, via string
+	partitions, handlers, cpuRate int
+	task, batches                 bool
+	returns, reconnect            bool
 
 	// These are set by the command "retention".
 	keyed            bool
@@ -67,19 +67,11 @@ type applicationFlags struct {
 
 func newApplicationCmd() *cobra.Command {
 	a := &application{}
-	mixed := &mixedRun{application: a}
-	setup := func(ctx context.Context, dsn string, o benchkit.Options) (benchkit.Target, error) {
-		if o.Op == "mixed" {
-			return mixed.start(ctx, dsn, o)
-		}
-		return a.start(ctx, dsn, o)
-	}
-	m := newMeasurement("application", "Measure an application that uses a client library", setup,
-		map[string]benchkit.Kind{"push": benchkit.External, "drain": benchkit.External, "e2e": benchkit.External, "mixed": benchkit.External})
+	m := newMeasurement("application", "Measure an application that uses a client library", a.start,
+		map[string]benchkit.Kind{"push": benchkit.External, "drain": benchkit.External, "e2e": benchkit.External})
 	m.Long = `Measures a program of cmd/peers/apps. With --op push, --producers callers push one message at a time.
 With drain, --handlers consume a backlog of --preload messages (default: one per partition). With e2e,
-both run at once. With mixed, jobs arrive at --rate, and some are slow or fail; the latencies are the
-waits for a job's first start.`
+both run at once.`
 	m.setDefault("producers", "32")
 	m.setDefault("batch", "1")
 	m.addTreeFlag(&a.tree)
@@ -91,16 +83,11 @@ waits for a job's first start.`
 	f.BoolVar(&a.reconnect, "reconnect", false, "open a connection for each enqueue, as Django does for each request by default")
 	f.IntVar(&a.cpuRate, "cpu-rate", 0, "after measuring the delay at --rate, measure the CPU time at this rate")
 	f.StringVar(&a.via, "via", "client", "how to push: client or transaction")
-	f.IntVar(&a.partitions, "partitions", 10_000, "partitions of the queue; 0: pushes name none, with --unordered or --spread")
-	f.BoolVar(&a.unordered, "unordered", false, "give Regent's queue the option ordered: false")
-	f.IntVar(&a.spread, "spread", 0, "the option spreadPartitions of Regent's queue")
+	f.IntVar(&a.partitions, "partitions", 10_000, "partitions of the ordered queue; a task ignores it")
 	f.IntVar(&a.handlers, "handlers", 100, "handlers that run at once; 0 for the default of Regent's Go client")
 	f.BoolVar(&a.batches, "batches", false, "consume through consumeBatch of the TypeScript client")
 	m.complete = a.complete
-	m.amend = func(r *benchkit.Result) {
-		a.amend(r)
-		r.Waits = mixed.waits
-	}
+	m.amend = a.amend
 	return m.Command
 }
 
@@ -114,9 +101,9 @@ func (a *application) complete(o *benchkit.Options) error {
 		a.client = a.system.clients[0]
 	}
 	if a.task {
-		a.unordered, a.partitions = true, 0
+		a.partitions = 0
 	}
-	if a.unordered && a.system.isRegent() {
+	if a.task && a.system.isRegent() {
 		a.system.acknowledged = fmt.Sprintf(withoutOpenMessages, a.system.acknowledged)
 	}
 	if o.Op == "drain" {
@@ -131,28 +118,24 @@ func (a *application) complete(o *benchkit.Options) error {
 		return errors.New("--via must be client or transaction")
 	case a.batches && a.client != "typescript":
 		return errors.New("--batches needs --client typescript")
-	case a.task && (a.spread > 0 || a.batches):
-		return errors.New("--task cannot be combined with --spread or --batches")
+	case a.task && a.batches:
+		return errors.New("--task cannot be combined with --batches")
 	case a.returns && (!a.task || o.Op != "drain" && o.Op != "e2e"):
 		return errors.New("--returns needs --task, and --op drain or e2e")
 	case a.reconnect && a.client != "django":
 		return errors.New("--reconnect needs --client django")
-	case a.client == "django" && (!a.task || o.Op == "mixed"):
-		return errors.New("--client django needs --task, and has no --op mixed")
+	case a.client == "django" && !a.task:
+		return errors.New("--client django needs --task")
 	case a.client != "go" && !a.task && (o.Op == "push" || o.Op == "e2e" || a.via != "client"):
 		return errors.New("--op push, --op e2e and --via need --task or the Go application")
 	case a.client == "asyncio" && o.Op == "push":
 		return errors.New("--op push cannot use --client asyncio, which selects only the worker")
 	case a.cpuRate < 0 || a.cpuRate > 0 && (o.Op != "e2e" || o.Rate == 0):
 		return errors.New("--cpu-rate must not be negative, and needs --op e2e and --rate")
-	case a.partitions < 0 || a.spread < 0 || o.Batch != 1:
-		return errors.New("--partitions and --spread must not be negative, and --batch must be 1")
-	case a.partitions == 0 && !a.unordered && a.spread == 0:
-		return errors.New("--partitions 0 needs --unordered or --spread")
-	case o.Op == "mixed" && (o.Rate == 0 || a.partitions > 0 || a.batches):
-		return errors.New("--op mixed needs --rate and --partitions 0, and does not take --batches")
+	case !a.task && a.partitions < 1 || o.Batch != 1:
+		return errors.New("--partitions must be at least 1, and --batch must be 1")
 	case o.Op == "drain" && o.Preload == 0:
-		return errors.New("--op drain with --task or --partitions 0 needs --preload")
+		return errors.New("--op drain with --task needs --preload")
 	case a.handlers < 0 || a.handlers == 0 && (a.client != "go" || !a.system.isRegent()):
 		return errors.New("--handlers must be at least 1")
 	case o.Preload%progressSteps != 0 || o.Preload > 0 && o.Op != "drain":
@@ -163,7 +146,7 @@ func (a *application) complete(o *benchkit.Options) error {
 }
 
 func (f applicationFlags) contents(o benchkit.Options) queueContents {
-	return queueContents{tree: f.tree, partitions: f.partitions, unordered: f.unordered, task: f.task, spread: f.spread, backlog: o.Preload}
+	return queueContents{tree: f.tree, partitions: f.partitions, unordered: f.task, task: f.task, backlog: o.Preload}
 }
 
 // installsItself reports whether only the application can create and fill the system's tables.
@@ -197,10 +180,6 @@ func (f applicationFlags) processConfig(dsn string, o benchkit.Options) processC
 		Consume: o.Op != "push", Handlers: f.handlers, ReportEvery: o.Preload / progressSteps,
 		Rate: o.Rate, Partitions: f.partitions, Via: f.via, Batches: f.batches, Returns: f.returns, Reconnect: f.reconnect,
 		Keyed: f.keyed, RetentionSeconds: f.retentionSeconds,
-	}
-	if o.Op == "mixed" {
-		cfg.Mixed, cfg.Payloads = true, mixedPayloads(o)
-		return cfg
 	}
 	if o.Op != "drain" {
 		cfg.Callers = o.Producers

@@ -6,9 +6,7 @@ require (
 	github.com/google/uuid v1.6.0
 	github.com/jackc/pgx/v5 v5.14.1
 	github.com/riverqueue/river v0.52.0
-	github.com/riverqueue/river/riverdriver v0.52.0
 	github.com/riverqueue/river/riverdriver/riverpgxv5 v0.52.0
-	github.com/riverqueue/river/rivertype v0.52.0
 	github.com/spf13/cobra v1.10.2
 	github.com/stretchr/testify v1.12.1
 	github.com/twmb/franz-go v1.22.6
@@ -25,7 +23,9 @@ require (
 	github.com/klauspost/compress v1.21.1 // indirect
 	github.com/oapi-codegen/runtime v1.11.1 // indirect
 	github.com/pierrec/lz4/v4 v4.2.1 // indirect
+	github.com/riverqueue/river/riverdriver v0.52.0 // indirect
 	github.com/riverqueue/river/rivershared v0.52.0 // indirect
+	github.com/riverqueue/river/rivertype v0.52.0 // indirect
 	github.com/spf13/pflag v1.1.0 // indirect
 	github.com/tidwall/gjson v1.20.0 // indirect
 	github.com/tidwall/match v1.2.0 // indirect

@@ -14,33 +14,6 @@ import (
 	"regent.local/regent/cmd/benchkit"
 )
 
-var instructionWorkloads = []workload{
-	instructionWorkload("1", "1 message, 16 partitions", "--batch 1"),
-	instructionWorkload("1-wide", "1 message, 10,000 partitions", "--batch 1 --partitions 10000"),
-	instructionWorkload("100", "100 messages, 16 partitions", "--batch 100"),
-	instructionWorkload("100-wide", "100 of 10,000 partitions", "--batch 100 --partitions 10000"),
-}
-
-func instructionWorkload(name, title, flags string) workload {
-	w := newWorkload("instructions-"+name, "Thousands of instructions: "+title, "instructions "+flags).inRounds(1)
-	for _, function := range []string{"log_push_v1", "log_claim_v1", "log_complete_v1", "pop_v1", "ack_lease_v1", "ack_v1", "log_produce_v1", "log_fetch_v3"} {
-		w = w.guardedRow(instructions(function, function))
-	}
-	return w.guardedRow(instructions("push_v1 or push_many_v1", "push")).
-		guardedRow(instructions("pop_v1 and ack_lease_v1", "pop_v1", "ack_lease_v1")).
-		guardedRow(instructions("pop_v1 and ack_v1", "pop_v1", "ack_v1"))
-}
-
-// instructions is the sum of some counts of a result, in thousands.
-func instructions(unit string, names ...string) figure {
-	return figure{unit, true, func(r *benchkit.Result) (sum float64) {
-		for _, name := range names {
-			sum += r.Instructions[name] / 1000
-		}
-		return sum
-	}}
-}
-
 // steadyClock hides the clock from the stored functions, whose search path begins with schema queen. Callgrind is so
 // slow that no partition would be busy, and work that is due once a second would fall into every few calls. This clock
 // advances by 0.1 ms with each reading instead. It starts ahead of the real one, which now() and column defaults still

@@ -27,9 +27,6 @@ const processTimeout = 2 * time.Minute
 //
 // Callers that have handlers stay at most 1,000 messages ahead of them. Without a limit, the CPU time that goes into a
 // growing backlog would be charged to the messages that were handled.
-//
-// In the mixed workload, a program pushes each of the Payloads once, payload n at n/Rate seconds after "start", and
-// without waiting for earlier pushes. Its handler does what the payload's job says.
 type process struct {
 	cmd      *exec.Cmd
 	input    io.WriteCloser
@@ -55,7 +52,6 @@ type processConfig struct {
 	Task        bool              `json:"task"`
 	Returns     bool              `json:"returns"`   // the task returns a small value
 	Reconnect   bool              `json:"reconnect"` // Django keeps no connection open
-	Mixed       bool              `json:"mixed"`
 	Consume     bool              `json:"consume"`
 	Handlers    int               `json:"handlers"`
 	Batches     bool              `json:"batches"`
@@ -74,7 +70,6 @@ type processConfig struct {
 type processReport struct {
 	Pushed, Handled, Distinct int64
 	Timings                   []timing           // of every message that a caller has pushed
-	Starts                    []jobStart         // of every handler call in the mixed workload
 	Counts                    map[string]float64 // only from steps.py
 }
 
@@ -82,9 +77,7 @@ type processReport struct {
 func startProcess(ctx context.Context, cmd *exec.Cmd, cfg processConfig) (_ *process, err error) {
 	p := &process{cmd: cmd, ready: make(chan struct{}, 2), progress: make(chan struct{}, 2*progressSteps), exited: make(chan struct{})}
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // so that kill also reaches its workers
-	if cmd.Stderr == nil {
-		cmd.Stderr = os.Stderr
-	}
+	cmd.Stderr = os.Stderr
 	if p.input, err = cmd.StdinPipe(); err != nil {
 		return nil, err
 	}

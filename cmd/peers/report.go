@@ -139,9 +139,6 @@ func summary(r *benchkit.Result) string {
 	for _, rate := range r.MissedRates {
 		text += fmt.Sprintf(", cannot keep up with %d/s", rate)
 	}
-	if r.Waits != nil {
-		text += fmt.Sprintf(", %s%% over %s", number(r.Waits.LatePercent), lateAfter)
-	}
 	cpu := cpuColumns([]*benchkit.Result{r})
 	return fmt.Sprintf("%s, CPU µs: PostgreSQL %s, server %s, client %s", text, cpu[0], cpu[1], cpu[2])
 }

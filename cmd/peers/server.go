@@ -64,31 +64,19 @@ func payloads(o benchkit.Options, n int) []string {
 	return p
 }
 
-// pushBacklog stores n messages in batches.
-func pushBacklog(ctx context.Context, p benchkit.Producer, n int, o benchkit.Options) error {
-	batch := payloads(o, 1000)
-	for left := n; left > 0; left -= len(batch) {
-		if err := p.Push(ctx, batch[:min(left, len(batch))]); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // queueContents describes a queue that has been in use: the group has consumed one message of each partition.
 type queueContents struct {
 	tree       string
-	partitions int // 0 with one of the next two options means that messages name none
+	partitions int // 0 in an unordered queue means that messages name none
 	unordered  bool
 	task       bool // an unordered queue has the defaults of a task, and is consumed in queue mode
-	spread     int  // the option spreadPartitions
 	backlog    int  // messages that the group has not consumed, spread evenly
-	// randomIDs gives the messages ids like those of the SQL workloads, not the time-ordered ones of the clients.
+	// randomIDs gives the messages ids like those of pushWithRandomIDs, not the time-ordered ones of the clients.
 	randomIDs bool
 }
 
 // spreads reports whether the queue chooses the partitions of the messages.
-func (q queueContents) spreads() bool { return q.partitions == 0 && (q.unordered || q.spread > 0) }
+func (q queueContents) spreads() bool { return q.partitions == 0 && q.unordered }
 
 // consumed is the number of messages that the group has received.
 func (q queueContents) consumed() int {
@@ -139,7 +127,7 @@ func (q queueContents) fill(ctx context.Context, conn *pgx.Conn, o benchkit.Opti
 	if q.spreads() {
 		return q.pushSingly(ctx, conn, q.backlog, payloads(o, 100))
 	}
-	// As in the push workloads, a batch of 100 goes to one partition unless there are more partitions than that.
+	// A batch of 100 goes to one partition unless there are more partitions than that.
 	if q.partitions > 100 {
 		return q.push(ctx, conn, q.backlog, 1, payloads(o, 1000))
 	}
@@ -151,17 +139,10 @@ func (q queueContents) configure(ctx context.Context, conn *pgx.Conn) error {
 		_, err := conn.Exec(ctx, `SELECT queen.ensure_job_queue_v1($1)`, queue)
 		return err
 	}
-	options := map[string]any{}
-	if q.unordered {
-		options["ordered"] = false
-	}
-	if q.spread > 0 {
-		options["spreadPartitions"] = q.spread
-	}
-	if len(options) == 0 {
+	if !q.unordered {
 		return nil
 	}
-	_, err := conn.Exec(ctx, `SELECT queen.configure_queue_v1($1, $2)`, queue, options)
+	_, err := conn.Exec(ctx, `SELECT queen.configure_queue_v1($1, '{"ordered": false}')`, queue)
 	return err
 }
 

@@ -42,9 +42,9 @@ func newSuiteCmd() *cobra.Command {
 		Long: `Starts a private PostgreSQL with fsync on, and runs the systems of each workload in alternation.
 The flags other than --released can also be set in the environment: --rows as BENCH_ROWS, and so on.
 
-The default topics are tasks-go, tasks-ts, tasks-py, tasks-django, applications, mixed, sql and
-kafka, which needs Java and Maven. Each command that --list prints also runs alone, and with --perf FILE profiles the
-machine after its set-up. A drain needs a larger backlog to last longer:
+The default topics are tasks-go, tasks-ts, tasks-py, tasks-django, applications and kafka, which needs Java
+and Maven. Each command that --list prints also runs alone, and with --perf FILE profiles the machine after its
+set-up. A drain needs a larger backlog to last longer:
 
   bin/peers application --op drain --partitions 200000 --seconds 20 --perf drain.perf`,
 		Args: cobra.NoArgs,

@@ -27,7 +27,7 @@ func TestRowsHaveUniqueNamesAndCompareWithSystemsThatRun(t *testing.T) {
 }
 
 func TestSelectsRowsAndSystemsByName(t *testing.T) {
-	s := suite{rows: []string{"go-delay*", "sql-push-1-wide"}, systems: []string{"regent", "river"}}
+	s := suite{rows: []string{"go-delay*", "go-drain-16"}, systems: []string{"regent", "river"}}
 	workloads, err := s.selected()
 	require.NoError(t, err)
 	var runs []string
@@ -36,7 +36,7 @@ func TestSelectsRowsAndSystemsByName(t *testing.T) {
 			runs = append(runs, w.name+" "+r.system)
 		}
 	}
-	require.Equal(t, []string{"go-delay regent", "go-delay river", "go-delay-sql regent", "go-delay-sql river", "sql-push-1-wide regent"}, runs)
+	require.Equal(t, []string{"go-delay regent", "go-delay river", "go-delay-sql regent", "go-delay-sql river", "go-drain-16 regent"}, runs)
 
 	s.rows = append(s.rows, "go-drian")
 	_, err = s.selected()
@@ -68,18 +68,6 @@ func TestRunFailsUnlessEveryMessageIsAccountedFor(t *testing.T) {
 	require.ErrorContains(t, processReport{Handled: 5, Distinct: 4}.check("drain", 5), "delivered again")
 	require.ErrorContains(t, processReport{Handled: 4, Distinct: 4}.check("drain", 5), "5 are acknowledged")
 	require.ErrorContains(t, processReport{Pushed: 5, Handled: 4, Distinct: 4}.check("e2e", 4), "4 were handled")
-}
-
-func TestReportHoldsTheMixedWorkloadToNoLateJob(t *testing.T) {
-	report := func(late float64) string {
-		var out strings.Builder
-		printReport(&out, []outcome{{besideJobQueue("name", "Title", "", "peer").waitRows(), map[string][]*benchkit.Result{
-			current: {{Waits: &benchkit.Waits{LatePercent: late}}}, "peer": {{Waits: &benchkit.Waits{}}},
-		}}})
-		return strings.Join(strings.Fields(out.String()), " ")
-	}
-	require.Contains(t, report(0), "% over 1s 0 <= 0 met peer 0 % never started")
-	require.Contains(t, report(0.03), "% over 1s 0.03 <= 0 MISSED peer 0 % never started")
 }
 
 func TestEveryWorkloadIsComparedWithTheRelease(t *testing.T) {

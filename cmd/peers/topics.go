@@ -16,10 +16,7 @@ var topics = []topic{
 	{"tasks-py", true, pythonTaskWorkloads},
 	{"tasks-django", true, djangoTaskWorkloads},
 	{"applications", true, applicationWorkloads},
-	{"mixed", true, mixedWorkloads},
-	{"sql", true, sqlWorkloads},
 	{"kafka", true, kafkaWorkloads},
-	{"host", false, hostWorkloads},
 	{"retention", false, retentionWorkloads},
 	{"steps", false, stepWorkloads},
 	{"instructions", false, slices.Concat(instructionWorkloads, unorderedInstructionWorkloads)},
@@ -27,10 +24,8 @@ var topics = []topic{
 
 const (
 	// wideDrain has more than the usual 10,000 partitions, so that it lasts a second at 20,000 messages a second.
-	wideDrain = "application --op drain --partitions 25000"
-	// deepBacklog is shared by several workloads, which then copy the same database.
-	deepBacklog = " --partitions 16 --preload 200000"
-	steadyLoad  = "application --op e2e --partitions 1000 --rate 200 --seconds 3"
+	wideDrain  = "application --op drain --partitions 25000"
+	steadyLoad = "application --op e2e --partitions 1000 --rate 200 --seconds 3"
 )
 
 var applicationWorkloads = []workload{
@@ -41,7 +36,7 @@ var applicationWorkloads = []workload{
 	besidePeer("go-delay-sql", "Go: delay from an SQL transaction", steadyLoad+" --via transaction", "river").
 		peerRow(p50, 0, comparison{absolute, 25}).peerRow(p99, 0),
 	newWorkload("go-drain-defaults", "Go: drain with default options", wideDrain+" --handlers 0").guardedRow(rate),
-	newWorkload("go-drain-16", "Go: drain 16 partitions, 16 handlers", "application --op drain --handlers 16"+deepBacklog).guardedRow(rate),
+	newWorkload("go-drain-16", "Go: drain 16 partitions, 16 handlers", "application --op drain --handlers 16 --partitions 16 --preload 200000").guardedRow(rate),
 	besidePeer("ts-drain", "TypeScript: drain", wideDrain+" --client typescript", "pg-boss").peerRow(rate, 0),
 	besidePeer("ts-drain-batch", "TypeScript: drain with batch handlers", wideDrain+" --client typescript --batches", "pg-boss").
 		peerRow(rate, 1),
@@ -63,23 +58,4 @@ func besidePeer(name, title, command, peer string) workload {
 func (w workload) peerRow(f figure, target float64, others ...comparison) workload {
 	tuned, untuned := w.runs[2].system, w.runs[3].system
 	return w.guardedRow(f, append(others, comparison{tuned, target}, comparison{untuned, 0})...)
-}
-
-var sqlWorkloads = []workload{
-	newWorkload("sql-push-100-wide", "SQL: push 100, 10,000 partitions", "sql --op push --partitions 10000").guardedRow(rate),
-	newWorkload("sql-pop-100-wide", "SQL: pop and ack 100, 10,000 partitions", "sql --op take --partitions 10000 --preload 30000").guardedRow(rate),
-	newWorkload("sql-push-1", "SQL: push 1, 16 partitions", "sql --op push --batch 1").
-		beside("river", "river --batch 1").beside("plain", "plain --op push --batch 1").once("river", "plain").
-		guardedRow(rate, comparison{"river", 0}, comparison{"plain", 0}),
-	newWorkload("sql-push-1-wide", "SQL: push 1, 10,000 partitions", "sql --op push --batch 1 --partitions 10000").guardedRow(rate),
-	newWorkload("sql-pop-1", "SQL: pop and ack 1, 16 partitions", "sql --op take --batch 1"+deepBacklog).
-		beside("plain", "plain --op take --batch 1 --preload 30000").once("plain").guardedRow(rate, comparison{"plain", 0}),
-	newWorkload("sql-pop-1-wide", "SQL: pop and ack 1, 10,000 partitions", "sql --op take --batch 1 --partitions 10000 --preload 30000").guardedRow(rate),
-	newWorkload("sql-push-100", "SQL: push 100, 16 partitions", "sql --op push").
-		beside("river", "river").beside("plain", "plain --op push").once("river", "plain").
-		guardedRow(rate, comparison{"river", 0}, comparison{"plain", 0}),
-	newWorkload("sql-pop-100", "SQL: pop and ack 100, 16 partitions", "sql --op take"+deepBacklog).
-		beside("plain", "plain --op take --preload 200000").once("plain").guardedRow(rate, comparison{"plain", 0}),
-	newWorkload("sql-both-wide", "SQL: 4 producers, 4 consumers, 10,000 partitions", "sql --op e2e --producers 4 --batch 1 --partitions 10000").
-		guardedRow(rate),
 }

@@ -114,6 +114,11 @@ func (f figure) at(rate int) figure {
 	}}
 }
 
+// counted returns the figure of a result's count, of which less is better.
+func counted(name string) figure {
+	return figure{name, true, func(r *benchkit.Result) float64 { return r.Counts[name] }}
+}
+
 var (
 	rate = figure{"messages/s", false, func(r *benchkit.Result) float64 { return r.MessagesPerS }}
 	p50  = figure{"median ms", true, func(r *benchkit.Result) float64 { return r.P50ms }}

@@ -20,7 +20,7 @@ const queue, consumerGroup = "bench", "workers"
 type config struct {
 	System, DSN, URL string
 	Payloads         []order
-	Task, Mixed      bool
+	Task             bool
 	Returns          bool
 	Consume          bool
 	Handlers         int // 0: the client's default
@@ -41,7 +41,6 @@ type order struct {
 	Customer string `json:"customer"`
 	Note     string `json:"note"`
 	Key      string `json:"key,omitempty"` // only if Keyed
-	Job      *job   `json:"job,omitempty"` // only in the mixed workload
 }
 
 // receipt is what a task returns, if it returns anything.
@@ -71,10 +70,6 @@ func main() {
 	check(err)
 	fmt.Println("ready")
 
-	if cfg.Mixed {
-		check(json.NewEncoder(os.Stdout).Encode(runMixed(cfg, c, input)))
-		return
-	}
 	l := newLoad(cfg, c)
 	for command := any(nil); input.Decode(&command) == nil; {
 		if rate, isRate := command.(float64); isRate {

@@ -13,7 +13,6 @@ import sys
 import threading
 import time
 import traceback
-from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
@@ -44,23 +43,10 @@ class Handlers:
         # switch between them within an increment.
         self.counting: contextlib.AbstractContextManager[object] = contextlib.nullcontext()
         self.room = fork.Semaphore(MAX_UNHANDLED)
-        self.started = fork.Value("d", 0)
-        self.records: dict[str, list[Any]] = {"ids": [], "timings": [], "starts": []}
+        self.records: dict[str, list[Any]] = {"ids": [], "timings": []}
         self._config = config
 
-    @contextlib.contextmanager
-    def call(self, job_id: object, payload: Payload) -> Iterator[float]:
-        """Enclose a handler call. Yield the seconds that it takes, and then raise an error if the job fails."""
-        if not (job := payload.get("job")):
-            self._count(job_id, payload)
-            yield 0
-            return
-        self.records["starts"].append({"number": job["number"], "ms": 1000 * (time.monotonic() - self.started.value)})
-        yield job["workMs"] / 1000
-        if job["fails"]:
-            raise RuntimeError("this job always fails")
-
-    def _count(self, job_id: object, payload: Payload) -> None:
+    def call(self, job_id: object, payload: Payload) -> None:
         if self._config["callers"]:
             self.records["timings"].append((payload["sent"], now()))
             self.room.release()
@@ -118,7 +104,7 @@ class Callers:
         self._config, self._push, self._handlers = config, push, handlers
         self._lock, self._stopping = threading.Lock(), threading.Event()
         # The threads outlast a change of the rate, because each has its own connection in Django.
-        self._threads = ThreadPoolExecutor(config["callers"] or 32)
+        self._threads = ThreadPoolExecutor(max(config["callers"], 1))
         self._calls: list[Any] = []
 
     def start(self, rate: int) -> None:
@@ -144,13 +130,6 @@ class Callers:
         with self._lock:
             self.pushed += 1
 
-    def push_each_once(self) -> None:
-        """Push the jobs of the mixed workload."""
-        for n, payload in enumerate(self._config["payloads"]):
-            time.sleep(max(0, self._handlers.started.value + n / self._config["rate"] - time.monotonic()))
-            self._calls.append(self._threads.submit(self._push, payload))
-        self.pushed = len(self._calls)
-
     def _call(self, n: int, rate: int, started: float) -> None:
         """Push one job at a time. With a rate, the callers push in rotation at even intervals."""
         while not (self._stopping.wait(started + n / rate - time.monotonic()) if rate else self._stopping.is_set()):
@@ -171,19 +150,16 @@ def run(config: Config, system: System, handlers: Handlers) -> dict[str, object]
                 say("ready")
                 callers.start(command)
                 continue
-            handlers.started.value = time.monotonic()
             workers.start.set()
-            if config["mixed"]:
-                callers.push_each_once()
-            elif config["callers"]:
+            if config["callers"]:
                 callers.push(0)
                 callers.catch_up()  # a Django worker takes a second to start, which should not leave a backlog
                 callers.start(config["rate"])
         callers.catch_up()
     records = workers.stop()
-    ids, timings, starts = ([item for r in records for item in r[key]] for key in ("ids", "timings", "starts"))
+    ids, timings = ([item for r in records for item in r[key]] for key in ("ids", "timings"))
     counts = {"pushed": callers.pushed, "handled": len(ids), "distinct": len(set(ids))}
-    return {**counts, "timings": callers.timings + timings, "starts": starts}
+    return {**counts, "timings": callers.timings + timings}
 
 
 def abort(error: BaseException | None) -> None:

@@ -4,7 +4,6 @@ import asyncio
 import contextlib
 import signal
 import threading
-import time
 from collections.abc import Callable, Iterator
 from typing import Any, Protocol
 
@@ -18,8 +17,8 @@ Config = dict[str, Any]
 """See processConfig in cmd/peers/process.go."""
 Payload = dict[str, Any]
 Push = Callable[[Payload], object]
-Call = Callable[[object, Payload], contextlib.AbstractContextManager[float]]
-"""Takes the id and payload of a job, and encloses its handler call. It yields the seconds that the job takes."""
+Call = Callable[[object, Payload], None]
+"""Records a handler call, given the id and payload of its job."""
 
 
 class System(Protocol):
@@ -105,16 +104,11 @@ class RegentSystem:
             await regent.consume(QUEUE, handle, group=GROUP, concurrency=handlers, stop=stop)
 
     def _handle(self, payload: Payload, message: Message) -> Payload | None:
-        with self._call(message.info.transaction_id, payload) as seconds:
-            if seconds:
-                time.sleep(seconds)
+        self._call(message.info.transaction_id, payload)
         return output(self._config, payload)
 
     async def _handle_async(self, payload: Payload, message: Message) -> Payload | None:
-        with self._call(message.info.transaction_id, payload) as seconds:
-            if seconds:
-                await asyncio.sleep(seconds)
-        return output(self._config, payload)
+        return self._handle(payload, message)
 
 
 def tune_procrastinate(config: Config) -> dict[str, Any]:
@@ -138,14 +132,10 @@ class ProcrastinateSystem:
         self._config = config
         self._app = procrastinate.App(connector=procrastinate.SyncPsycopgConnector(**options))
         self._worker_connector = procrastinate.PsycopgConnector(**options)
-        # Procrastinate retries nothing unless it is told to. These retries come closest to Regent's default.
-        retry = procrastinate.RetryStrategy(max_attempts=3, exponential_wait=2)
 
-        @self._app.task(name=QUEUE, pass_context=True, retry=retry)
+        @self._app.task(name=QUEUE, pass_context=True)
         async def handle(context: procrastinate.JobContext, /, **payload: object) -> None:
-            with call(context.job.id, payload) as seconds:
-                if seconds:
-                    await asyncio.sleep(seconds)
+            call(context.job.id, payload)
 
         self._task = handle
 

@@ -1,6 +1,6 @@
 /** The callers and handlers. An error of either is an unhandled rejection, which ends the program. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Config, Job, Payload, Queue } from './queues.js';
+import type { Config, Payload, Queue } from './queues.js';
 
 /** Limits how far callers get ahead of the handlers. */
 const MAX_UNHANDLED = 1000;
@@ -13,7 +13,6 @@ export class Load {
   private handled = 0;
   private readonly seen = new Set<string>();
   private readonly timings: [number, number][] = [];
-  private readonly starts: { number: number; ms: number }[] = [];
   /** Each resumes a caller that is too far ahead. */
   private readonly blocked: (() => void)[] = [];
   private readonly stopConsuming = new AbortController();
@@ -30,7 +29,6 @@ export class Load {
 
   start(): void {
     this.startCallers(this.config.rate);
-    if (this.config.mixed) this.callers.push(this.pushEachOnce());
     if (this.config.consume) this.consumer = this.queue.consume((id, payload) => this.handle(id, payload), this.stopConsuming.signal);
   }
 
@@ -45,7 +43,7 @@ export class Load {
     await this.catchUp();
     this.stopConsuming.abort();
     await this.consumer;
-    return { pushed: this.pushed, handled: this.handled, distinct: this.seen.size, timings: this.timings, starts: this.starts };
+    return { pushed: this.pushed, handled: this.handled, distinct: this.seen.size, timings: this.timings };
   }
 
   private startCallers(rate: number): void {
@@ -58,7 +56,7 @@ export class Load {
   private async catchUp(): Promise<void> {
     this.calling = false;
     await Promise.all(this.callers);
-    while (this.config.consume && !this.config.mixed && this.handled < this.pushed) await sleep(1);
+    while (this.config.consume && this.handled < this.pushed) await sleep(1);
   }
 
   private async untilDue(n: number, rate: number): Promise<void> {
@@ -80,27 +78,11 @@ export class Load {
     }
   }
 
-  private async pushEachOnce(): Promise<void> {
-    const pushes: Promise<unknown>[] = [];
-    for (const [n, payload] of this.config.payloads.entries()) {
-      await this.untilDue(n, this.config.rate);
-      pushes.push(this.queue.push(payload));
-    }
-    this.pushed = (await Promise.all(pushes)).length;
-  }
-
-  private handle(id: string, payload: Payload): Promise<void> | undefined {
-    if (payload.job) return this.work(payload.job);
+  private handle(id: string, payload: Payload): void {
     if (this.config.callers > 0) this.timings.push([payload.sent, now()]);
     this.seen.add(id);
     if (++this.handled === 1) console.log('ready');
     if (this.handled % this.config.reportEvery === 0) console.log('progress');
     this.blocked.shift()?.();
-  }
-
-  private async work(job: Job): Promise<void> {
-    this.starts.push({ number: job.number, ms: performance.now() - this.started });
-    await sleep(job.workMs);
-    if (job.fails) throw new Error('this job always fails');
   }
 }

@@ -10,18 +10,10 @@ const QUEUE = 'bench';
 /** The shortest polling interval that pg-boss allows. */
 const POLL_MS = 500;
 
-/** Tells the handler of the mixed workload what to do. */
-export interface Job {
-  number: number;
-  workMs: number;
-  fails: boolean;
-}
-
 export interface Payload {
   /** The start of the push, in microseconds since 1970. */
   sent: number;
   customer: string;
-  job?: Job;
 }
 
 /** See processConfig in cmd/peers/process.go. */
@@ -36,7 +28,6 @@ export interface Config {
   backlog: number;
   task: boolean;
   returns: boolean;
-  mixed: boolean;
   consume: boolean;
   handlers: number;
   batches: boolean;
@@ -47,7 +38,7 @@ export interface Config {
   via: 'client' | 'transaction';
 }
 
-type Handle = (id: string, payload: Payload) => Promise<void> | undefined;
+type Handle = (id: string, payload: Payload) => void;
 
 export interface Queue {
   /** Resolves when the job is committed. */
@@ -77,8 +68,8 @@ function pushVia(config: Config, enqueue: (payload: Payload, client?: pg.PoolCli
 
 function openTask(config: Config, regent: SDK.Regent): Queue {
   let handleJob: Handle;
-  const task = regent.task(QUEUE, { concurrency: config.handlers }, async (payload: Payload, m) => {
-    await handleJob(m.transactionId, payload);
+  const task = regent.task(QUEUE, { concurrency: config.handlers }, (payload: Payload, m) => {
+    handleJob(m.transactionId, payload);
     return config.returns ? { customer: payload.customer } : undefined;
   });
   return {
@@ -96,8 +87,8 @@ function openMessages(config: Config, regent: SDK.Regent): Queue {
     consume: (handle, signal) => {
       const options = { group: 'workers', concurrency: config.handlers, signal };
       if (!config.batches) return regent.consume<Payload>(QUEUE, options, (m) => handle(m.transactionId, m.value));
-      return regent.consumeBatch<Payload>(QUEUE, options, async (batch) => {
-        for (const m of batch) await handle(m.transactionId, m.value);
+      return regent.consumeBatch<Payload>(QUEUE, options, (batch) => {
+        for (const m of batch) handle(m.transactionId, m.value);
       });
     },
   };
@@ -117,8 +108,6 @@ interface Fetching {
 function tunePgBoss(config: Config): Fetching {
   const polling = { pollingIntervalSeconds: POLL_MS / 1000, notifyPollingIntervalSeconds: POLL_MS / 1000 };
   const batches = { batchSize: 500, burstWhenBatchFull: true, ...polling };
-  // A batch would wait for its slowest job.
-  if (config.mixed) return { notify: true, workers: 1, options: { localConcurrency: config.handlers, ...polling } };
   // At a steady rate, notifications shorten the delay. Each makes every handler fetch, so there is only one.
   if (config.rate > 0) return { notify: config.consume, workers: 1, options: batches };
   // At full speed they would halve the rate. A few handlers cost the least CPU time per job.
@@ -134,10 +123,7 @@ async function openPgBoss(config: Config): Promise<Queue> {
   const boss = new PgBoss({ connectionString: config.dsn, useListenNotify: notify, ...(tuned && { max: config.connections }) });
   await boss.start();
   // Runs with different options share an empty installation, so each creates the queue itself.
-  if (!config.install || config.backlog > 0) {
-    const retries = tuned && config.mixed && { retryLimit: 3, retryDelay: 1, retryBackoff: true }; // as Regent's default
-    await boss.createQueue(QUEUE, { notify, ...retries });
-  }
+  if (!config.install || config.backlog > 0) await boss.createQueue(QUEUE, { notify });
   for (let left = config.install ? config.backlog : 0; left > 0; left -= config.payloads.length) {
     await boss.insert(QUEUE, config.payloads.slice(0, left).map((data) => ({ data })));
   }
@@ -150,8 +136,9 @@ async function openPgBoss(config: Config): Promise<Queue> {
       for (let n = 0; n < workers; n++) {
         // If they all polled at the same moments, the callers would wait for them in between.
         if (n > 0) await sleep(POLL_MS / workers);
-        await boss.work<Payload>(QUEUE, options, async (jobs) => {
-          for (const job of jobs) await handle(job.id, job.data);
+        await boss.work<Payload>(QUEUE, options, (jobs) => {
+          for (const job of jobs) handle(job.id, job.data);
+          return Promise.resolve();
         });
       }
       await stopped;

@@ -10,13 +10,12 @@ _config: Config
 
 
 def handle(context: Any, payload: Payload) -> Payload | None:
-    with _call(context.task_result.id, payload):
-        return output(_config, payload)
+    _call(context.task_result.id, payload)
+    return output(_config, payload)
 
 
 def handle_in_procrastinate(context: Any, /, **payload: object) -> None:
-    with _call(context.job.id, payload):
-        pass
+    _call(context.job.id, payload)
 
 
 def declare(system: str, config: Config, call: Call) -> Push:
