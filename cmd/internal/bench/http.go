@@ -1,26 +1,24 @@
 package bench
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"net/http"
 	"net/url"
 	"time"
 
-	"github.com/valyala/fasthttp"
-
 	"regent.local/regent/cmd/internal/client"
 	"regent.local/regent/cmd/internal/target"
 )
 
-// loadClient is one kept connection to an HTTP API, for a load generator: it runs
-// on the processors of what it measures, and net/http's client costs as much as
-// its server. It repeats nothing, and is for one goroutine.
+// loadClient is one kept connection to an HTTP API, for one goroutine of a load generator. It uses no proxy and no
+// compression, and follows no redirect.
 type loadClient struct {
-	host   *fasthttp.HostClient
-	base   string
-	token  string
-	answer fasthttp.Response
+	transport http.Transport
+	base      string
+	header    http.Header
+	answer    bytes.Buffer
 }
 
 func newLoadClient(base, token string) (*loadClient, error) {
@@ -28,44 +26,42 @@ func newLoadClient(base, token string) (*loadClient, error) {
 	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
 		return nil, fmt.Errorf("--url is not an address like %s", target.DefaultURL)
 	}
-	secure := u.Scheme == "https"
-	return &loadClient{base: u.JoinPath("/").String(), token: token, host: &fasthttp.HostClient{
-		Addr: fasthttp.AddMissingPort(u.Host, secure), IsTLS: secure, DialDualStack: true, MaxConns: 1, MaxIdemponentCallAttempts: 1,
-	}}, nil
+	header := http.Header{"Content-Type": {client.JSONType}}
+	if token != "" {
+		header.Set("Authorization", "Bearer "+token)
+	}
+	return &loadClient{transport: http.Transport{DisableCompression: true}, base: u.JoinPath("/").String(), header: header}, nil
 }
 
-// request is one that can be sent many times. The path is without the first slash,
-// and escaped.
-func (c *loadClient) request(method, path string) *fasthttp.Request {
-	r := &fasthttp.Request{}
-	r.Header.SetMethod(method)
-	r.SetRequestURI(c.base + path)
-	if method == http.MethodPost {
-		r.Header.SetContentType(client.JSONType)
-	}
-	if c.token != "" {
-		r.Header.Set("Authorization", "Bearer "+c.token)
-	}
-	return r
-}
-
-// send returns the body of a 2xx response, which is good until the next call. A call
-// that is under way does not end with ctx.
-func (c *loadClient) send(ctx context.Context, r *fasthttp.Request, timeout time.Duration) ([]byte, error) {
+// send returns the body of a 2xx response, which is valid until the next call. The path is escaped and has no leading
+// slash. A call that is under way does not end with ctx.
+func (c *loadClient) send(ctx context.Context, method, path string, body []byte, timeout time.Duration) ([]byte, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	if err := c.host.DoTimeout(r, &c.answer, timeout); err != nil {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)
+	defer cancel()
+	request, err := http.NewRequestWithContext(ctx, method, c.base+path, bytes.NewReader(body))
+	if err != nil {
+		return nil, err
+	}
+	request.Header = c.header
+	response, err := c.transport.RoundTrip(request)
+	if err != nil {
 		return nil, &client.NetworkError{Err: err}
 	}
-	body, status := c.answer.Body(), c.answer.StatusCode()
-	if status >= http.StatusMultipleChoices {
-		return nil, client.NewStatusError(status, string(c.answer.Header.Peek("Retry-After")), body)
+	defer response.Body.Close()
+	c.answer.Reset()
+	if _, err := c.answer.ReadFrom(response.Body); err != nil {
+		return nil, &client.NetworkError{Err: err}
 	}
-	return body, nil
+	if response.StatusCode >= http.StatusMultipleChoices {
+		return nil, client.NewStatusError(response.StatusCode, response.Header.Get("Retry-After"), c.answer.Bytes())
+	}
+	return c.answer.Bytes(), nil
 }
 
 func (c *loadClient) Close() error {
-	c.host.CloseIdleConnections()
+	c.transport.CloseIdleConnections()
 	return nil
 }

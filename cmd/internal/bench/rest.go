@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"github.com/google/uuid"
-	"github.com/valyala/fasthttp"
 
 	"regent.local/regent/api"
 	"regent.local/regent/api/regentserver"
@@ -104,7 +103,7 @@ func (t *restTarget) Producer(_ context.Context, i int) (benchkit.Producer, erro
 	if err != nil {
 		return nil, err
 	}
-	return &restProducer{restWorker: w, request: w.request(http.MethodPost, "api/v1/push"), partitions: benchPartitions(i, t.o)}, nil
+	return &restProducer{restWorker: w, partitions: benchPartitions(i, t.o)}, nil
 }
 
 func (t *restTarget) Consumer(_ context.Context, i int) (benchkit.Consumer, error) {
@@ -112,7 +111,7 @@ func (t *restTarget) Consumer(_ context.Context, i int) (benchkit.Consumer, erro
 	if err != nil {
 		return nil, err
 	}
-	return &restConsumer{restWorker: w, group: benchGroup(i, t.o), ack: w.request(http.MethodPost, "api/v1/ack/batch")}, nil
+	return &restConsumer{restWorker: w, group: benchGroup(i, t.o)}, nil
 }
 
 // benchGroup is the group of consumer i: queue mode where there is one group.
@@ -140,7 +139,6 @@ type restWorker struct {
 
 type restProducer struct {
 	*restWorker
-	request    *fasthttp.Request
 	partitions []string
 	at         int // first partition of the next call
 }
@@ -149,8 +147,7 @@ type restProducer struct {
 // measure this client.
 func (p *restProducer) Push(ctx context.Context, payloads []string) error {
 	p.body = p.pushBody(p.body[:0], payloads)
-	p.request.SetBodyRaw(p.body)
-	response, err := p.send(ctx, p.request, client.CallTimeout)
+	response, err := p.send(ctx, http.MethodPost, "api/v1/push", p.body, client.CallTimeout)
 	if err != nil {
 		return fmt.Errorf("push: %w", err)
 	}
@@ -182,9 +179,7 @@ func appendMember(out []byte, name, text string) []byte {
 
 type restConsumer struct {
 	*restWorker
-	group    string
-	pop, ack *fasthttp.Request
-	most     int // messages that pop asks for
+	group string
 }
 
 // popResponse is what an acknowledgment needs of a pop.
@@ -199,15 +194,12 @@ type popResponse struct {
 
 // Take waits for messages, since that is how a consumer would call.
 func (c *restConsumer) Take(ctx context.Context, n int, seen func([]string)) (int, error) {
-	if n != c.most {
-		path := fmt.Sprintf("api/v1/pop/queue/%s?batch=%d&consumerGroup=%s&subscriptionMode=all&wait=true&timeout=%d",
-			url.PathEscape(c.target.queue), n, url.QueryEscape(c.group), restWait.Milliseconds())
-		if c.target.o.TakeBatch > 0 {
-			path += fmt.Sprintf("&partitions=%d", n)
-		}
-		c.pop, c.most = c.request(http.MethodGet, path), n
+	path := fmt.Sprintf("api/v1/pop/queue/%s?batch=%d&consumerGroup=%s&subscriptionMode=all&wait=true&timeout=%d",
+		url.PathEscape(c.target.queue), n, url.QueryEscape(c.group), restWait.Milliseconds())
+	if c.target.o.TakeBatch > 0 {
+		path += fmt.Sprintf("&partitions=%d", n)
 	}
-	response, err := c.send(ctx, c.pop, restWait+client.PollMargin)
+	response, err := c.send(ctx, http.MethodGet, path, nil, restWait+client.PollMargin)
 	if err != nil || len(response) == 0 {
 		return 0, err
 	}
@@ -237,8 +229,7 @@ func (c *restConsumer) finish(ctx context.Context, got *popResponse) error {
 		out = append(out, `,"status":"completed"}`...)
 	}
 	c.body = append(out, `]}`...)
-	c.ack.SetBodyRaw(c.body)
-	response, err := c.send(ctx, c.ack, client.CallTimeout)
+	response, err := c.send(ctx, http.MethodPost, "api/v1/ack/batch", c.body, client.CallTimeout)
 	if err != nil {
 		return fmt.Errorf("ack: %w", err)
 	}
