@@ -56,7 +56,5 @@ def timer_headers(headers: Mapping[str, str] | None, message_key: str | None) ->
 
 def new_id() -> str:
     """Return a time-ordered id, which the server deduplicates cheaply."""
-    raw = bytearray(int(time.time() * 1000).to_bytes(6, "big") + os.urandom(10))
-    raw[6] = (raw[6] & 0x0F) | 0x70
-    raw[8] = (raw[8] & 0x3F) | 0x80
-    return str(uuid.UUID(bytes=bytes(raw)))
+    # uuid.uuid7 has a counter that threads and forked processes can repeat. A job's id would then have 20 random bits.
+    return str(uuid.UUID(bytes=int(time.time() * 1000).to_bytes(6) + os.urandom(10), version=7))

@@ -1,4 +1,4 @@
-import { randomBytes } from 'node:crypto';
+import { randomUUID } from 'node:crypto';
 import { checked, toText } from './encoding.js';
 import { withPriority } from './headers.js';
 import type { Item } from './types.js';
@@ -19,12 +19,8 @@ export function pushItems<T>(queue: string, items: Item<T>[]) {
   return items.map((item, i) => ({ ...envelope(queue, item), payload: item.value === undefined ? undefined : checked(item.value, `items[${i}].value`) }));
 }
 
-/** A time-ordered id, which the server deduplicates cheaply. */
+/** Returns a time-ordered id, which the server deduplicates cheaply. Deno and Node 26.0 have no randomUUIDv7. */
 export function uuidv7(): string {
-  const bytes = randomBytes(16);
-  bytes.writeUIntBE(Date.now(), 0, 6);
-  bytes[6] = (bytes[6] & 0x0f) | 0x70;
-  bytes[8] = (bytes[8] & 0x3f) | 0x80;
-  const hex = bytes.toString('hex');
-  return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-${hex.slice(12, 16)}-${hex.slice(16, 20)}-${hex.slice(20)}`;
+  const time = Date.now().toString(16).padStart(12, '0');
+  return `${time.slice(0, 8)}-${time.slice(8)}-7${randomUUID().slice(15)}`;
 }
