@@ -5,452 +5,450 @@ rest of the client.
 """
 
 import copyreg
-from importlib import import_module
-from typing import TYPE_CHECKING
 
 from ..types import Unset
 
 # == and to_dict recognize only the instance UNSET, so a pickle or a copy of a model must refer to it.
 copyreg.pickle(Unset, lambda _: "UNSET")
 
-_MODULES = {
-    "AckBatchRequest": "ack_batch_request",
-    "AckItem": "ack_item",
-    "AckOutputItem": "ack_output_item",
-    "AckOutputsRequest": "ack_outputs_request",
-    "AckRequest": "ack_request",
-    "AckResult": "ack_result",
-    "AwaitRequest": "await_request",
-    "AwaitRequestKind": "await_request_kind",
-    "AwaitResponse": "await_response",
-    "BrowsedMessage": "browsed_message",
-    "BrowsedMessageQueueStatus": "browsed_message_queue_status",
-    "BrowsedMessageStatus": "browsed_message_status",
-    "BufferStats": "buffer_stats",
-    "Buffers": "buffers",
-    "BusStatus": "bus_status",
-    "CanceledMessage": "canceled_message",
-    "CancellationPreview": "cancellation_preview",
-    "CancellationsRequest": "cancellations_request",
-    "CancellationsResponse": "cancellations_response",
-    "ChangedEntry": "changed_entry",
-    "ChangedEntryError": "changed_entry_error",
-    "ChangedPartition": "changed_partition",
-    "ChangedQuery": "changed_query",
-    "ChangedRequest": "changed_request",
-    "ChangedResponse": "changed_response",
-    "Child": "child",
-    "ChildCounts": "child_counts",
-    "ChildPage": "child_page",
-    "ConfigureOptions": "configure_options",
-    "ConfigureRequest": "configure_request",
-    "ConfigureRequestMode": "configure_request_mode",
-    "ConfigureResponse": "configure_response",
-    "ConfigureResponseStorage": "configure_response_storage",
-    "ConsumedCursor": "consumed_cursor",
-    "ConsumedQueue": "consumed_queue",
-    "ConsumerGroup": "consumer_group",
-    "ConsumerGroupPartition": "consumer_group_partition",
-    "ConsumerGroupQueue": "consumer_group_queue",
-    "ConsumerGroupState": "consumer_group_state",
-    "ConsumerGroupStorage": "consumer_group_storage",
-    "CronTimes": "cron_times",
-    "DayCount": "day_count",
-    "DeadLetter": "dead_letter",
-    "DeadLetterBatchRequest": "dead_letter_batch_request",
-    "DeadLetterCause": "dead_letter_cause",
-    "DeadLetterList": "dead_letter_list",
-    "DeadLetterMessageRequest": "dead_letter_message_request",
-    "DeadLetterMessageResponse": "dead_letter_message_response",
-    "DeadLetterPage": "dead_letter_page",
-    "DeadLetterSignatures": "dead_letter_signatures",
-    "DeadLetterSummary": "dead_letter_summary",
-    "DefineJobQueueResponse": "define_job_queue_response",
-    "DeleteDeadLettersResponse": "delete_dead_letters_response",
-    "DeleteGroupResponse": "delete_group_response",
-    "DeleteMessageResponse": "delete_message_response",
-    "DeleteQueueResponse": "delete_queue_response",
-    "DeliveredLag": "delivered_lag",
-    "DeliveryErrorType0": "delivery_error_type_0",
-    "DiskStatus": "disk_status",
-    "DoctorFinding": "doctor_finding",
-    "DoctorFindingSeverity": "doctor_finding_severity",
-    "DoctorReport": "doctor_report",
-    "EnqueueRequest": "enqueue_request",
-    "EnqueueResponse": "enqueue_response",
-    "EnqueuedJob": "enqueued_job",
-    "EnsureJobQueueResponse": "ensure_job_queue_response",
-    "Error": "error",
-    "ErrorSignature": "error_signature",
-    "ExportPage": "export_page",
-    "ExportRecord": "export_record",
-    "ExtendLeasesRequest": "extend_leases_request",
-    "ExtendLeasesResponse": "extend_leases_response",
-    "ExtendRequest": "extend_request",
-    "ExtendResponse": "extend_response",
-    "FailedFiles": "failed_files",
-    "FetchEntry": "fetch_entry",
-    "FetchRequest": "fetch_request",
-    "FetchResponse": "fetch_response",
-    "FetchedEntry": "fetched_entry",
-    "FetchedEntryError": "fetched_entry_error",
-    "FetchedRecord": "fetched_record",
-    "FoundJob": "found_job",
-    "FoundJobState": "found_job_state",
-    "GetConsumerGroupResponse200": "get_consumer_group_response_200",
-    "GroupControlsRequest": "group_controls_request",
-    "GroupControlsType0": "group_controls_type_0",
-    "GroupCount": "group_count",
-    "GroupDelivery": "group_delivery",
-    "GroupDeliveryStatus": "group_delivery_status",
-    "GroupStats": "group_stats",
-    "GroupStatsPage": "group_stats_page",
-    "Health": "health",
-    "HealthDatabase": "health_database",
-    "HealthStatus": "health_status",
-    "Identity": "identity",
-    "Job": "job",
-    "JobAwaiting": "job_awaiting",
-    "JobCountStep": "job_count_step",
-    "JobCountStepCounts": "job_count_step_counts",
-    "JobCounts": "job_counts",
-    "JobDetails": "job_details",
-    "JobPage": "job_page",
-    "JobQuery": "job_query",
-    "JobRules": "job_rules",
-    "JobSearchPage": "job_search_page",
-    "JobSelection": "job_selection",
-    "JobState": "job_state",
-    "JobStateCount": "job_state_count",
-    "JobStep": "job_step",
-    "JobStepRequest": "job_step_request",
-    "JobWait": "job_wait",
-    "JournalAnswer": "journal_answer",
-    "JournalBatchRequest": "journal_batch_request",
-    "JournalBatchResponse": "journal_batch_response",
-    "JournalCall": "journal_call",
-    "JournalEntry": "journal_entry",
-    "JournalPage": "journal_page",
-    "KafkaGroupType0": "kafka_group_type_0",
-    "KafkaMember": "kafka_member",
-    "KeptDeadLetter": "kept_dead_letter",
-    "KeptDeadLetterResult": "kept_dead_letter_result",
-    "KindChange": "kind_change",
-    "KindChangePreviousKind": "kind_change_previous_kind",
-    "KindChangeRequest": "kind_change_request",
-    "KVDeleteRequest": "kv_delete_request",
-    "KVEntry": "kv_entry",
-    "KVListRequest": "kv_list_request",
-    "KVNamespace": "kv_namespace",
-    "KVNamespaceList": "kv_namespace_list",
-    "KVOperation": "kv_operation",
-    "KVOperationOp": "kv_operation_op",
-    "KVPage": "kv_page",
-    "KVPutRequest": "kv_put_request",
-    "KVRequest": "kv_request",
-    "KVResponse": "kv_response",
-    "KVResult": "kv_result",
-    "KVSwitchRequest": "kv_switch_request",
-    "KVSwitches": "kv_switches",
-    "LabelMessages": "label_messages",
-    "LagNumbers": "lag_numbers",
-    "LaggingPartition": "lagging_partition",
-    "LatestMessage": "latest_message",
-    "Leaf": "leaf",
-    "LeaseExtension": "lease_extension",
-    "LetterError": "letter_error",
-    "LimitedPartition": "limited_partition",
-    "LimitedPartitionLimit": "limited_partition_limit",
-    "LimitedPartitionPage": "limited_partition_page",
-    "ListJobsState": "list_jobs_state",
-    "ListedJob": "listed_job",
-    "ListedJobState": "listed_job_state",
-    "ListedWorker": "listed_worker",
-    "LocatedJobs": "located_jobs",
-    "LoggedOut": "logged_out",
-    "MaintenanceStatus": "maintenance_status",
-    "MaintenanceTask": "maintenance_task",
-    "MaintenanceTaskList": "maintenance_task_list",
-    "Me": "me",
-    "MemoryMetrics": "memory_metrics",
-    "MessageConsumer": "message_consumer",
-    "MessageDetail": "message_detail",
-    "MessageDetailStatus": "message_detail_status",
-    "MessageList": "message_list",
-    "MessageMode": "message_mode",
-    "MessageModeType": "message_mode_type",
-    "MessagePoint": "message_point",
-    "MessageSearchPage": "message_search_page",
-    "MessageSeries": "message_series",
-    "MessageSeriesInterval": "message_series_interval",
-    "MessageState": "message_state",
-    "MissingDeadLetter": "missing_dead_letter",
-    "MissingDeadLetterResult": "missing_dead_letter_result",
-    "MissingMessage": "missing_message",
-    "MyCluster": "my_cluster",
-    "NamedTrace": "named_trace",
-    "NamedTraceList": "named_trace_list",
-    "NamespaceList": "namespace_list",
-    "NamespaceNumbers": "namespace_numbers",
-    "NewJob": "new_job",
-    "OffsetRange": "offset_range",
-    "OpenJournalRequest": "open_journal_request",
-    "OpenJournalResponse": "open_journal_response",
-    "OutputRequest": "output_request",
-    "Overview": "overview",
-    "OverviewLag": "overview_lag",
-    "OverviewMessages": "overview_messages",
-    "OverviewThroughput": "overview_throughput",
-    "Pagination": "pagination",
-    "ParkedPoint": "parked_point",
-    "ParkedReplicas": "parked_replicas",
-    "PartitionDepth": "partition_depth",
-    "PartitionLiveness": "partition_liveness",
-    "PartitionPage": "partition_page",
-    "PartitionState": "partition_state",
-    "PartitionStatus": "partition_status",
-    "Percentiles": "percentiles",
-    "PeriodicSchedule": "periodic_schedule",
-    "PeriodicScheduleCatchUp": "periodic_schedule_catch_up",
-    "PeriodicScheduleStatus": "periodic_schedule_status",
-    "Pin": "pin",
-    "PinPage": "pin_page",
-    "PoolMetrics": "pool_metrics",
-    "PopAutopilot": "pop_autopilot",
-    "PopResponse": "pop_response",
-    "PopSwitch": "pop_switch",
-    "PoppedMessage": "popped_message",
-    "PostgresStats": "postgres_stats",
-    "PostgresStatsActiveQueriesItem": "postgres_stats_active_queries_item",
-    "PostgresStatsAutovacuumStatusItem": "postgres_stats_autovacuum_status_item",
-    "PostgresStatsBufferConfig": "postgres_stats_buffer_config",
-    "PostgresStatsBufferUsage": "postgres_stats_buffer_usage",
-    "PostgresStatsCacheSummary": "postgres_stats_cache_summary",
-    "PostgresStatsDatabase": "postgres_stats_database",
-    "PostgresStatsDatabaseCache": "postgres_stats_database_cache",
-    "PostgresStatsDeadTuplesItem": "postgres_stats_dead_tuples_item",
-    "PostgresStatsHotUpdatesItem": "postgres_stats_hot_updates_item",
-    "PostgresStatsIndexCacheItem": "postgres_stats_index_cache_item",
-    "PostgresStatsTableCacheItem": "postgres_stats_table_cache_item",
-    "PostgresStatsTableSizesItem": "postgres_stats_table_sizes_item",
-    "Probe": "probe",
-    "ProbeStatus": "probe_status",
-    "ProcessMetrics": "process_metrics",
-    "ProcessorShares": "processor_shares",
-    "ProgressRequest": "progress_request",
-    "PurgeResponse": "purge_response",
-    "PushItem": "push_item",
-    "PushRequest": "push_request",
-    "PushResult": "push_result",
-    "PushResultStatus": "push_result_status",
-    "PushSwitchResult": "push_switch_result",
-    "QueueCounts": "queue_counts",
-    "QueueDefinition": "queue_definition",
-    "QueueDeletionPreview": "queue_deletion_preview",
-    "QueueDepth": "queue_depth",
-    "QueueDetail": "queue_detail",
-    "QueueDetailKind": "queue_detail_kind",
-    "QueueIdentity": "queue_identity",
-    "QueueLagPoint": "queue_lag_point",
-    "QueueList": "queue_list",
-    "QueueLiveness": "queue_liveness",
-    "QueueOps": "queue_ops",
-    "QueueOpsPoint": "queue_ops_point",
-    "QueueOption": "queue_option",
-    "QueueOptionList": "queue_option_list",
-    "QueueOptionListKind": "queue_option_list_kind",
-    "QueueOptionType": "queue_option_type",
-    "QueueOptions": "queue_options",
-    "QueuePartition": "queue_partition",
-    "QueuePause": "queue_pause",
-    "QueueSegments": "queue_segments",
-    "QueueSettings": "queue_settings",
-    "QueueStats": "queue_stats",
-    "QueueStatsPage": "queue_stats_page",
-    "QueueStatus": "queue_status",
-    "QueueStatusConfig": "queue_status_config",
-    "QueueStatusItem": "queue_status_item",
-    "QueueStatusList": "queue_status_list",
-    "QueueStatusTotalsDoc": "queue_status_totals_doc",
-    "QueueSummary": "queue_summary",
-    "QueueTask": "queue_task",
-    "QueueTotalsList": "queue_totals_list",
-    "RateLimitType0": "rate_limit_type_0",
-    "RecordResultRequest": "record_result_request",
-    "RecordResultResponse": "record_result_response",
-    "RedriveJobRequest": "redrive_job_request",
-    "RedriveJobResponse": "redrive_job_response",
-    "RedriveResponse": "redrive_response",
-    "RedriveResult": "redrive_result",
-    "RedriveResultResult": "redrive_result_result",
-    "RefusalRequest": "refusal_request",
-    "RefusalResponse": "refusal_response",
-    "ReopenRequest": "reopen_request",
-    "ReopenRequestKind": "reopen_request_kind",
-    "ReplayFailure": "replay_failure",
-    "ReplayFailureResult": "replay_failure_result",
-    "ReplayRequest": "replay_request",
-    "ReplayResponse": "replay_response",
-    "ReplayResponseResult": "replay_response_result",
-    "ReplayedAs": "replayed_as",
-    "ReplayedAsStatus": "replayed_as_status",
-    "Replica": "replica",
-    "ReportedSchedule": "reported_schedule",
-    "ReportedTask": "reported_task",
-    "RequestCounts": "request_counts",
-    "RequestEfficiency": "request_efficiency",
-    "ReservationRequest": "reservation_request",
-    "RetentionBucket": "retention_bucket",
-    "RetentionBucketRules": "retention_bucket_rules",
-    "RetentionCompaction": "retention_compaction",
-    "RetentionCut": "retention_cut",
-    "RetentionDeadLetters": "retention_dead_letters",
-    "RetentionDeleted": "retention_deleted",
-    "RetentionDeletedRules": "retention_deleted_rules",
-    "RetentionGrouped": "retention_grouped",
-    "RetentionGroupedRules": "retention_grouped_rules",
-    "RetentionHashes": "retention_hashes",
-    "RetentionPreview": "retention_preview",
-    "RetentionRange": "retention_range",
-    "RetentionRuleDone": "retention_rule_done",
-    "RetentionRuleSum": "retention_rule_sum",
-    "RetentionRules": "retention_rules",
-    "RetentionSeries": "retention_series",
-    "RetentionStatus": "retention_status",
-    "RetentionSums": "retention_sums",
-    "RetireDefinitionRequest": "retire_definition_request",
-    "RetryCount": "retry_count",
-    "ScheduleDeletion": "schedule_deletion",
-    "ScheduleFiring": "schedule_firing",
-    "SchedulePage": "schedule_page",
-    "ScheduleRequest": "schedule_request",
-    "ScheduleRequestCatchUp": "schedule_request_catch_up",
-    "SeekPartitionResponse": "seek_partition_response",
-    "SeekPreview": "seek_preview",
-    "SeekRequest": "seek_request",
-    "SeekResponse": "seek_response",
-    "SegmentPlace": "segment_place",
-    "ServerStatus": "server_status",
-    "ServerStatusStatus": "server_status_status",
-    "SharedState": "shared_state",
-    "SignalRequest": "signal_request",
-    "SignalResponse": "signal_response",
-    "SinkList": "sink_list",
-    "SinkStatus": "sink_status",
-    "SpawnRequest": "spawn_request",
-    "SpawnResponse": "spawn_response",
-    "StatsHistory": "stats_history",
-    "StatsPoint": "stats_point",
-    "StatsSummary": "stats_summary",
-    "StatsSummaryEngine": "stats_summary_engine",
-    "StatsSummaryNamespacesStruct": "stats_summary_namespaces_struct",
-    "StatsSummarySystemStruct": "stats_summary_system_struct",
-    "StatsSummaryTasksStruct": "stats_summary_tasks_struct",
-    "Status": "status",
-    "StatusErrors": "status_errors",
-    "StatusLeases": "status_leases",
-    "StatusLetters": "status_letters",
-    "StatusMessages": "status_messages",
-    "StatusWorker": "status_worker",
-    "StoredCounts": "stored_counts",
-    "StoredJob": "stored_job",
-    "StoredJobPage": "stored_job_page",
-    "StoredMessage": "stored_message",
-    "StreamAck": "stream_ack",
-    "StreamAckResultType0": "stream_ack_result_type_0",
-    "StreamCycleRequest": "stream_cycle_request",
-    "StreamCycleResult": "stream_cycle_result",
-    "StreamPartition": "stream_partition",
-    "StreamPartitionPage": "stream_partition_page",
-    "StreamPushItem": "stream_push_item",
-    "StreamPushResult": "stream_push_result",
-    "StreamQuery": "stream_query",
-    "StreamQueryDeletion": "stream_query_deletion",
-    "StreamQueryList": "stream_query_list",
-    "StreamQueryRequest": "stream_query_request",
-    "StreamRegistration": "stream_registration",
-    "StreamState": "stream_state",
-    "StreamStateOp": "stream_state_op",
-    "StreamStatePage": "stream_state_page",
-    "StreamStateRequest": "stream_state_request",
-    "StreamStateRow": "stream_state_row",
-    "SubscriptionRequest": "subscription_request",
-    "SubscriptionResponse": "subscription_response",
-    "Switch": "switch",
-    "SystemMetrics": "system_metrics",
-    "SystemPoint": "system_point",
-    "SystemReplica": "system_replica",
-    "SystemValues": "system_values",
-    "SystemValuesCPUStruct": "system_values_cpu_struct",
-    "SystemValuesDatabaseStruct": "system_values_database_struct",
-    "SystemValuesMemoryStruct": "system_values_memory_struct",
-    "SystemValuesSharedStateStruct": "system_values_shared_state_struct",
-    "TaskActivity": "task_activity",
-    "TaskDefinition": "task_definition",
-    "TaskDefinitionState": "task_definition_state",
-    "TaskDefinitions": "task_definitions",
-    "TaskErrorCause": "task_error_cause",
-    "TaskErrors": "task_errors",
-    "TaskFunction": "task_function",
-    "TaskHealth": "task_health",
-    "TaskHistory": "task_history",
-    "TaskJobCounts": "task_job_counts",
-    "TaskList": "task_list",
-    "TaskNumbers": "task_numbers",
-    "TaskPoint": "task_point",
-    "TaskSchedule": "task_schedule",
-    "TaskStats": "task_stats",
-    "TaskStatsPage": "task_stats_page",
-    "Throughput": "throughput",
-    "ThroughputPoint": "throughput_point",
-    "TimeRange": "time_range",
-    "Timer": "timer",
-    "TimerList": "timer_list",
-    "TimerLookup": "timer_lookup",
-    "TimerOperation": "timer_operation",
-    "TimerOperationOp": "timer_operation_op",
-    "TimerQueue": "timer_queue",
-    "TimerQueuePage": "timer_queue_page",
-    "TimerResult": "timer_result",
-    "TimerResultStatus": "timer_result_status",
-    "TimersRequest": "timers_request",
-    "TimersResponse": "timers_response",
-    "Trace": "trace",
-    "TraceList": "trace_list",
-    "TraceName": "trace_name",
-    "TraceNameList": "trace_name_list",
-    "TraceRefusal": "trace_refusal",
-    "TraceRequest": "trace_request",
-    "TraceResponse": "trace_response",
-    "TransactionItem": "transaction_item",
-    "TransactionOperation": "transaction_operation",
-    "TransactionOperationType": "transaction_operation_type",
-    "TransactionRequest": "transaction_request",
-    "TransactionResponse": "transaction_response",
-    "TransactionResponseReason": "transaction_response_reason",
-    "TransactionResult": "transaction_result",
-    "TransactionResultType": "transaction_result_type",
-    "UnfinishedJobs": "unfinished_jobs",
-    "WaitRequest": "wait_request",
-    "WaitResponse": "wait_response",
-    "WaitingGroup": "waiting_group",
-    "WorkerList": "worker_list",
-    "WorkerMetrics": "worker_metrics",
-    "WorkerPoint": "worker_point",
-    "WorkerRemoval": "worker_removal",
-    "WorkerReport": "worker_report",
-    "WorkerReportResponse": "worker_report_response",
-    "WorkerReportResponsePriorities": "worker_report_response_priorities",
-    "WorkerStatus": "worker_status",
-    "WorkerSummary": "worker_summary",
-    "WorkerTask": "worker_task",
-    "Workload": "workload",
-    "WorkloadNow": "workload_now",
-    "WorkloadRow": "workload_row",
-    "WorkloadSeries": "workload_series",
-    "WorkloadSums": "workload_sums",
-    "WorkloadWindow": "workload_window",
-}
+lazy from .ack_batch_request import AckBatchRequest
+lazy from .ack_item import AckItem
+lazy from .ack_output_item import AckOutputItem
+lazy from .ack_outputs_request import AckOutputsRequest
+lazy from .ack_request import AckRequest
+lazy from .ack_result import AckResult
+lazy from .await_request import AwaitRequest
+lazy from .await_request_kind import AwaitRequestKind
+lazy from .await_response import AwaitResponse
+lazy from .browsed_message import BrowsedMessage
+lazy from .browsed_message_queue_status import BrowsedMessageQueueStatus
+lazy from .browsed_message_status import BrowsedMessageStatus
+lazy from .buffer_stats import BufferStats
+lazy from .buffers import Buffers
+lazy from .bus_status import BusStatus
+lazy from .canceled_message import CanceledMessage
+lazy from .cancellation_preview import CancellationPreview
+lazy from .cancellations_request import CancellationsRequest
+lazy from .cancellations_response import CancellationsResponse
+lazy from .changed_entry import ChangedEntry
+lazy from .changed_entry_error import ChangedEntryError
+lazy from .changed_partition import ChangedPartition
+lazy from .changed_query import ChangedQuery
+lazy from .changed_request import ChangedRequest
+lazy from .changed_response import ChangedResponse
+lazy from .child import Child
+lazy from .child_counts import ChildCounts
+lazy from .child_page import ChildPage
+lazy from .configure_options import ConfigureOptions
+lazy from .configure_request import ConfigureRequest
+lazy from .configure_request_mode import ConfigureRequestMode
+lazy from .configure_response import ConfigureResponse
+lazy from .configure_response_storage import ConfigureResponseStorage
+lazy from .consumed_cursor import ConsumedCursor
+lazy from .consumed_queue import ConsumedQueue
+lazy from .consumer_group import ConsumerGroup
+lazy from .consumer_group_partition import ConsumerGroupPartition
+lazy from .consumer_group_queue import ConsumerGroupQueue
+lazy from .consumer_group_state import ConsumerGroupState
+lazy from .consumer_group_storage import ConsumerGroupStorage
+lazy from .cron_times import CronTimes
+lazy from .day_count import DayCount
+lazy from .dead_letter import DeadLetter
+lazy from .dead_letter_batch_request import DeadLetterBatchRequest
+lazy from .dead_letter_cause import DeadLetterCause
+lazy from .dead_letter_list import DeadLetterList
+lazy from .dead_letter_message_request import DeadLetterMessageRequest
+lazy from .dead_letter_message_response import DeadLetterMessageResponse
+lazy from .dead_letter_page import DeadLetterPage
+lazy from .dead_letter_signatures import DeadLetterSignatures
+lazy from .dead_letter_summary import DeadLetterSummary
+lazy from .define_job_queue_response import DefineJobQueueResponse
+lazy from .delete_dead_letters_response import DeleteDeadLettersResponse
+lazy from .delete_group_response import DeleteGroupResponse
+lazy from .delete_message_response import DeleteMessageResponse
+lazy from .delete_queue_response import DeleteQueueResponse
+lazy from .delivered_lag import DeliveredLag
+lazy from .delivery_error_type_0 import DeliveryErrorType0
+lazy from .disk_status import DiskStatus
+lazy from .doctor_finding import DoctorFinding
+lazy from .doctor_finding_severity import DoctorFindingSeverity
+lazy from .doctor_report import DoctorReport
+lazy from .enqueue_request import EnqueueRequest
+lazy from .enqueue_response import EnqueueResponse
+lazy from .enqueued_job import EnqueuedJob
+lazy from .ensure_job_queue_response import EnsureJobQueueResponse
+lazy from .error import Error
+lazy from .error_signature import ErrorSignature
+lazy from .export_page import ExportPage
+lazy from .export_record import ExportRecord
+lazy from .extend_leases_request import ExtendLeasesRequest
+lazy from .extend_leases_response import ExtendLeasesResponse
+lazy from .extend_request import ExtendRequest
+lazy from .extend_response import ExtendResponse
+lazy from .failed_files import FailedFiles
+lazy from .fetch_entry import FetchEntry
+lazy from .fetch_request import FetchRequest
+lazy from .fetch_response import FetchResponse
+lazy from .fetched_entry import FetchedEntry
+lazy from .fetched_entry_error import FetchedEntryError
+lazy from .fetched_record import FetchedRecord
+lazy from .found_job import FoundJob
+lazy from .found_job_state import FoundJobState
+lazy from .get_consumer_group_response_200 import GetConsumerGroupResponse200
+lazy from .group_controls_request import GroupControlsRequest
+lazy from .group_controls_type_0 import GroupControlsType0
+lazy from .group_count import GroupCount
+lazy from .group_delivery import GroupDelivery
+lazy from .group_delivery_status import GroupDeliveryStatus
+lazy from .group_stats import GroupStats
+lazy from .group_stats_page import GroupStatsPage
+lazy from .health import Health
+lazy from .health_database import HealthDatabase
+lazy from .health_status import HealthStatus
+lazy from .identity import Identity
+lazy from .job import Job
+lazy from .job_awaiting import JobAwaiting
+lazy from .job_count_step import JobCountStep
+lazy from .job_count_step_counts import JobCountStepCounts
+lazy from .job_counts import JobCounts
+lazy from .job_details import JobDetails
+lazy from .job_page import JobPage
+lazy from .job_query import JobQuery
+lazy from .job_rules import JobRules
+lazy from .job_search_page import JobSearchPage
+lazy from .job_selection import JobSelection
+lazy from .job_state import JobState
+lazy from .job_state_count import JobStateCount
+lazy from .job_step import JobStep
+lazy from .job_step_request import JobStepRequest
+lazy from .job_wait import JobWait
+lazy from .journal_answer import JournalAnswer
+lazy from .journal_batch_request import JournalBatchRequest
+lazy from .journal_batch_response import JournalBatchResponse
+lazy from .journal_call import JournalCall
+lazy from .journal_entry import JournalEntry
+lazy from .journal_page import JournalPage
+lazy from .kafka_group_type_0 import KafkaGroupType0
+lazy from .kafka_member import KafkaMember
+lazy from .kept_dead_letter import KeptDeadLetter
+lazy from .kept_dead_letter_result import KeptDeadLetterResult
+lazy from .kind_change import KindChange
+lazy from .kind_change_previous_kind import KindChangePreviousKind
+lazy from .kind_change_request import KindChangeRequest
+lazy from .kv_delete_request import KVDeleteRequest
+lazy from .kv_entry import KVEntry
+lazy from .kv_list_request import KVListRequest
+lazy from .kv_namespace import KVNamespace
+lazy from .kv_namespace_list import KVNamespaceList
+lazy from .kv_operation import KVOperation
+lazy from .kv_operation_op import KVOperationOp
+lazy from .kv_page import KVPage
+lazy from .kv_put_request import KVPutRequest
+lazy from .kv_request import KVRequest
+lazy from .kv_response import KVResponse
+lazy from .kv_result import KVResult
+lazy from .kv_switch_request import KVSwitchRequest
+lazy from .kv_switches import KVSwitches
+lazy from .label_messages import LabelMessages
+lazy from .lag_numbers import LagNumbers
+lazy from .lagging_partition import LaggingPartition
+lazy from .latest_message import LatestMessage
+lazy from .leaf import Leaf
+lazy from .lease_extension import LeaseExtension
+lazy from .letter_error import LetterError
+lazy from .limited_partition import LimitedPartition
+lazy from .limited_partition_limit import LimitedPartitionLimit
+lazy from .limited_partition_page import LimitedPartitionPage
+lazy from .list_jobs_state import ListJobsState
+lazy from .listed_job import ListedJob
+lazy from .listed_job_state import ListedJobState
+lazy from .listed_worker import ListedWorker
+lazy from .located_jobs import LocatedJobs
+lazy from .logged_out import LoggedOut
+lazy from .maintenance_status import MaintenanceStatus
+lazy from .maintenance_task import MaintenanceTask
+lazy from .maintenance_task_list import MaintenanceTaskList
+lazy from .me import Me
+lazy from .memory_metrics import MemoryMetrics
+lazy from .message_consumer import MessageConsumer
+lazy from .message_detail import MessageDetail
+lazy from .message_detail_status import MessageDetailStatus
+lazy from .message_list import MessageList
+lazy from .message_mode import MessageMode
+lazy from .message_mode_type import MessageModeType
+lazy from .message_point import MessagePoint
+lazy from .message_search_page import MessageSearchPage
+lazy from .message_series import MessageSeries
+lazy from .message_series_interval import MessageSeriesInterval
+lazy from .message_state import MessageState
+lazy from .missing_dead_letter import MissingDeadLetter
+lazy from .missing_dead_letter_result import MissingDeadLetterResult
+lazy from .missing_message import MissingMessage
+lazy from .my_cluster import MyCluster
+lazy from .named_trace import NamedTrace
+lazy from .named_trace_list import NamedTraceList
+lazy from .namespace_list import NamespaceList
+lazy from .namespace_numbers import NamespaceNumbers
+lazy from .new_job import NewJob
+lazy from .offset_range import OffsetRange
+lazy from .open_journal_request import OpenJournalRequest
+lazy from .open_journal_response import OpenJournalResponse
+lazy from .output_request import OutputRequest
+lazy from .overview import Overview
+lazy from .overview_lag import OverviewLag
+lazy from .overview_messages import OverviewMessages
+lazy from .overview_throughput import OverviewThroughput
+lazy from .pagination import Pagination
+lazy from .parked_point import ParkedPoint
+lazy from .parked_replicas import ParkedReplicas
+lazy from .partition_depth import PartitionDepth
+lazy from .partition_liveness import PartitionLiveness
+lazy from .partition_page import PartitionPage
+lazy from .partition_state import PartitionState
+lazy from .partition_status import PartitionStatus
+lazy from .percentiles import Percentiles
+lazy from .periodic_schedule import PeriodicSchedule
+lazy from .periodic_schedule_catch_up import PeriodicScheduleCatchUp
+lazy from .periodic_schedule_status import PeriodicScheduleStatus
+lazy from .pin import Pin
+lazy from .pin_page import PinPage
+lazy from .pool_metrics import PoolMetrics
+lazy from .pop_autopilot import PopAutopilot
+lazy from .pop_response import PopResponse
+lazy from .pop_switch import PopSwitch
+lazy from .popped_message import PoppedMessage
+lazy from .postgres_stats import PostgresStats
+lazy from .postgres_stats_active_queries_item import PostgresStatsActiveQueriesItem
+lazy from .postgres_stats_autovacuum_status_item import (
+    PostgresStatsAutovacuumStatusItem,
+)
+lazy from .postgres_stats_buffer_config import PostgresStatsBufferConfig
+lazy from .postgres_stats_buffer_usage import PostgresStatsBufferUsage
+lazy from .postgres_stats_cache_summary import PostgresStatsCacheSummary
+lazy from .postgres_stats_database import PostgresStatsDatabase
+lazy from .postgres_stats_database_cache import PostgresStatsDatabaseCache
+lazy from .postgres_stats_dead_tuples_item import PostgresStatsDeadTuplesItem
+lazy from .postgres_stats_hot_updates_item import PostgresStatsHotUpdatesItem
+lazy from .postgres_stats_index_cache_item import PostgresStatsIndexCacheItem
+lazy from .postgres_stats_table_cache_item import PostgresStatsTableCacheItem
+lazy from .postgres_stats_table_sizes_item import PostgresStatsTableSizesItem
+lazy from .probe import Probe
+lazy from .probe_status import ProbeStatus
+lazy from .process_metrics import ProcessMetrics
+lazy from .processor_shares import ProcessorShares
+lazy from .progress_request import ProgressRequest
+lazy from .purge_response import PurgeResponse
+lazy from .push_item import PushItem
+lazy from .push_request import PushRequest
+lazy from .push_result import PushResult
+lazy from .push_result_status import PushResultStatus
+lazy from .push_switch_result import PushSwitchResult
+lazy from .queue_counts import QueueCounts
+lazy from .queue_definition import QueueDefinition
+lazy from .queue_deletion_preview import QueueDeletionPreview
+lazy from .queue_depth import QueueDepth
+lazy from .queue_detail import QueueDetail
+lazy from .queue_detail_kind import QueueDetailKind
+lazy from .queue_identity import QueueIdentity
+lazy from .queue_lag_point import QueueLagPoint
+lazy from .queue_list import QueueList
+lazy from .queue_liveness import QueueLiveness
+lazy from .queue_ops import QueueOps
+lazy from .queue_ops_point import QueueOpsPoint
+lazy from .queue_option import QueueOption
+lazy from .queue_option_list import QueueOptionList
+lazy from .queue_option_list_kind import QueueOptionListKind
+lazy from .queue_option_type import QueueOptionType
+lazy from .queue_options import QueueOptions
+lazy from .queue_partition import QueuePartition
+lazy from .queue_pause import QueuePause
+lazy from .queue_segments import QueueSegments
+lazy from .queue_settings import QueueSettings
+lazy from .queue_stats import QueueStats
+lazy from .queue_stats_page import QueueStatsPage
+lazy from .queue_status import QueueStatus
+lazy from .queue_status_config import QueueStatusConfig
+lazy from .queue_status_item import QueueStatusItem
+lazy from .queue_status_list import QueueStatusList
+lazy from .queue_status_totals_doc import QueueStatusTotalsDoc
+lazy from .queue_summary import QueueSummary
+lazy from .queue_task import QueueTask
+lazy from .queue_totals_list import QueueTotalsList
+lazy from .rate_limit_type_0 import RateLimitType0
+lazy from .record_result_request import RecordResultRequest
+lazy from .record_result_response import RecordResultResponse
+lazy from .redrive_job_request import RedriveJobRequest
+lazy from .redrive_job_response import RedriveJobResponse
+lazy from .redrive_response import RedriveResponse
+lazy from .redrive_result import RedriveResult
+lazy from .redrive_result_result import RedriveResultResult
+lazy from .refusal_request import RefusalRequest
+lazy from .refusal_response import RefusalResponse
+lazy from .reopen_request import ReopenRequest
+lazy from .reopen_request_kind import ReopenRequestKind
+lazy from .replay_failure import ReplayFailure
+lazy from .replay_failure_result import ReplayFailureResult
+lazy from .replay_request import ReplayRequest
+lazy from .replay_response import ReplayResponse
+lazy from .replay_response_result import ReplayResponseResult
+lazy from .replayed_as import ReplayedAs
+lazy from .replayed_as_status import ReplayedAsStatus
+lazy from .replica import Replica
+lazy from .reported_schedule import ReportedSchedule
+lazy from .reported_task import ReportedTask
+lazy from .request_counts import RequestCounts
+lazy from .request_efficiency import RequestEfficiency
+lazy from .reservation_request import ReservationRequest
+lazy from .retention_bucket import RetentionBucket
+lazy from .retention_bucket_rules import RetentionBucketRules
+lazy from .retention_compaction import RetentionCompaction
+lazy from .retention_cut import RetentionCut
+lazy from .retention_dead_letters import RetentionDeadLetters
+lazy from .retention_deleted import RetentionDeleted
+lazy from .retention_deleted_rules import RetentionDeletedRules
+lazy from .retention_grouped import RetentionGrouped
+lazy from .retention_grouped_rules import RetentionGroupedRules
+lazy from .retention_hashes import RetentionHashes
+lazy from .retention_preview import RetentionPreview
+lazy from .retention_range import RetentionRange
+lazy from .retention_rule_done import RetentionRuleDone
+lazy from .retention_rule_sum import RetentionRuleSum
+lazy from .retention_rules import RetentionRules
+lazy from .retention_series import RetentionSeries
+lazy from .retention_status import RetentionStatus
+lazy from .retention_sums import RetentionSums
+lazy from .retire_definition_request import RetireDefinitionRequest
+lazy from .retry_count import RetryCount
+lazy from .schedule_deletion import ScheduleDeletion
+lazy from .schedule_firing import ScheduleFiring
+lazy from .schedule_page import SchedulePage
+lazy from .schedule_request import ScheduleRequest
+lazy from .schedule_request_catch_up import ScheduleRequestCatchUp
+lazy from .seek_partition_response import SeekPartitionResponse
+lazy from .seek_preview import SeekPreview
+lazy from .seek_request import SeekRequest
+lazy from .seek_response import SeekResponse
+lazy from .segment_place import SegmentPlace
+lazy from .server_status import ServerStatus
+lazy from .server_status_status import ServerStatusStatus
+lazy from .shared_state import SharedState
+lazy from .signal_request import SignalRequest
+lazy from .signal_response import SignalResponse
+lazy from .sink_list import SinkList
+lazy from .sink_status import SinkStatus
+lazy from .spawn_request import SpawnRequest
+lazy from .spawn_response import SpawnResponse
+lazy from .stats_history import StatsHistory
+lazy from .stats_point import StatsPoint
+lazy from .stats_summary import StatsSummary
+lazy from .stats_summary_engine import StatsSummaryEngine
+lazy from .stats_summary_namespaces_struct import StatsSummaryNamespacesStruct
+lazy from .stats_summary_system_struct import StatsSummarySystemStruct
+lazy from .stats_summary_tasks_struct import StatsSummaryTasksStruct
+lazy from .status import Status
+lazy from .status_errors import StatusErrors
+lazy from .status_leases import StatusLeases
+lazy from .status_letters import StatusLetters
+lazy from .status_messages import StatusMessages
+lazy from .status_worker import StatusWorker
+lazy from .stored_counts import StoredCounts
+lazy from .stored_job import StoredJob
+lazy from .stored_job_page import StoredJobPage
+lazy from .stored_message import StoredMessage
+lazy from .stream_ack import StreamAck
+lazy from .stream_ack_result_type_0 import StreamAckResultType0
+lazy from .stream_cycle_request import StreamCycleRequest
+lazy from .stream_cycle_result import StreamCycleResult
+lazy from .stream_partition import StreamPartition
+lazy from .stream_partition_page import StreamPartitionPage
+lazy from .stream_push_item import StreamPushItem
+lazy from .stream_push_result import StreamPushResult
+lazy from .stream_query import StreamQuery
+lazy from .stream_query_deletion import StreamQueryDeletion
+lazy from .stream_query_list import StreamQueryList
+lazy from .stream_query_request import StreamQueryRequest
+lazy from .stream_registration import StreamRegistration
+lazy from .stream_state import StreamState
+lazy from .stream_state_op import StreamStateOp
+lazy from .stream_state_page import StreamStatePage
+lazy from .stream_state_request import StreamStateRequest
+lazy from .stream_state_row import StreamStateRow
+lazy from .subscription_request import SubscriptionRequest
+lazy from .subscription_response import SubscriptionResponse
+lazy from .switch import Switch
+lazy from .system_metrics import SystemMetrics
+lazy from .system_point import SystemPoint
+lazy from .system_replica import SystemReplica
+lazy from .system_values import SystemValues
+lazy from .system_values_cpu_struct import SystemValuesCPUStruct
+lazy from .system_values_database_struct import SystemValuesDatabaseStruct
+lazy from .system_values_memory_struct import SystemValuesMemoryStruct
+lazy from .system_values_shared_state_struct import SystemValuesSharedStateStruct
+lazy from .task_activity import TaskActivity
+lazy from .task_definition import TaskDefinition
+lazy from .task_definition_state import TaskDefinitionState
+lazy from .task_definitions import TaskDefinitions
+lazy from .task_error_cause import TaskErrorCause
+lazy from .task_errors import TaskErrors
+lazy from .task_function import TaskFunction
+lazy from .task_health import TaskHealth
+lazy from .task_history import TaskHistory
+lazy from .task_job_counts import TaskJobCounts
+lazy from .task_list import TaskList
+lazy from .task_numbers import TaskNumbers
+lazy from .task_point import TaskPoint
+lazy from .task_schedule import TaskSchedule
+lazy from .task_stats import TaskStats
+lazy from .task_stats_page import TaskStatsPage
+lazy from .throughput import Throughput
+lazy from .throughput_point import ThroughputPoint
+lazy from .time_range import TimeRange
+lazy from .timer import Timer
+lazy from .timer_list import TimerList
+lazy from .timer_lookup import TimerLookup
+lazy from .timer_operation import TimerOperation
+lazy from .timer_operation_op import TimerOperationOp
+lazy from .timer_queue import TimerQueue
+lazy from .timer_queue_page import TimerQueuePage
+lazy from .timer_result import TimerResult
+lazy from .timer_result_status import TimerResultStatus
+lazy from .timers_request import TimersRequest
+lazy from .timers_response import TimersResponse
+lazy from .trace import Trace
+lazy from .trace_list import TraceList
+lazy from .trace_name import TraceName
+lazy from .trace_name_list import TraceNameList
+lazy from .trace_refusal import TraceRefusal
+lazy from .trace_request import TraceRequest
+lazy from .trace_response import TraceResponse
+lazy from .transaction_item import TransactionItem
+lazy from .transaction_operation import TransactionOperation
+lazy from .transaction_operation_type import TransactionOperationType
+lazy from .transaction_request import TransactionRequest
+lazy from .transaction_response import TransactionResponse
+lazy from .transaction_response_reason import TransactionResponseReason
+lazy from .transaction_result import TransactionResult
+lazy from .transaction_result_type import TransactionResultType
+lazy from .unfinished_jobs import UnfinishedJobs
+lazy from .wait_request import WaitRequest
+lazy from .wait_response import WaitResponse
+lazy from .waiting_group import WaitingGroup
+lazy from .worker_list import WorkerList
+lazy from .worker_metrics import WorkerMetrics
+lazy from .worker_point import WorkerPoint
+lazy from .worker_removal import WorkerRemoval
+lazy from .worker_report import WorkerReport
+lazy from .worker_report_response import WorkerReportResponse
+lazy from .worker_report_response_priorities import WorkerReportResponsePriorities
+lazy from .worker_status import WorkerStatus
+lazy from .worker_summary import WorkerSummary
+lazy from .worker_task import WorkerTask
+lazy from .workload import Workload
+lazy from .workload_now import WorkloadNow
+lazy from .workload_row import WorkloadRow
+lazy from .workload_series import WorkloadSeries
+lazy from .workload_sums import WorkloadSums
+lazy from .workload_window import WorkloadWindow
 
 __all__ = (
     "AckBatchRequest",
@@ -890,455 +888,3 @@ __all__ = (
     "WorkloadSums",
     "WorkloadWindow",
 )
-
-if TYPE_CHECKING:
-    from .ack_batch_request import AckBatchRequest
-    from .ack_item import AckItem
-    from .ack_output_item import AckOutputItem
-    from .ack_outputs_request import AckOutputsRequest
-    from .ack_request import AckRequest
-    from .ack_result import AckResult
-    from .await_request import AwaitRequest
-    from .await_request_kind import AwaitRequestKind
-    from .await_response import AwaitResponse
-    from .browsed_message import BrowsedMessage
-    from .browsed_message_queue_status import BrowsedMessageQueueStatus
-    from .browsed_message_status import BrowsedMessageStatus
-    from .buffer_stats import BufferStats
-    from .buffers import Buffers
-    from .bus_status import BusStatus
-    from .canceled_message import CanceledMessage
-    from .cancellation_preview import CancellationPreview
-    from .cancellations_request import CancellationsRequest
-    from .cancellations_response import CancellationsResponse
-    from .changed_entry import ChangedEntry
-    from .changed_entry_error import ChangedEntryError
-    from .changed_partition import ChangedPartition
-    from .changed_query import ChangedQuery
-    from .changed_request import ChangedRequest
-    from .changed_response import ChangedResponse
-    from .child import Child
-    from .child_counts import ChildCounts
-    from .child_page import ChildPage
-    from .configure_options import ConfigureOptions
-    from .configure_request import ConfigureRequest
-    from .configure_request_mode import ConfigureRequestMode
-    from .configure_response import ConfigureResponse
-    from .configure_response_storage import ConfigureResponseStorage
-    from .consumed_cursor import ConsumedCursor
-    from .consumed_queue import ConsumedQueue
-    from .consumer_group import ConsumerGroup
-    from .consumer_group_partition import ConsumerGroupPartition
-    from .consumer_group_queue import ConsumerGroupQueue
-    from .consumer_group_state import ConsumerGroupState
-    from .consumer_group_storage import ConsumerGroupStorage
-    from .cron_times import CronTimes
-    from .day_count import DayCount
-    from .dead_letter import DeadLetter
-    from .dead_letter_batch_request import DeadLetterBatchRequest
-    from .dead_letter_cause import DeadLetterCause
-    from .dead_letter_list import DeadLetterList
-    from .dead_letter_message_request import DeadLetterMessageRequest
-    from .dead_letter_message_response import DeadLetterMessageResponse
-    from .dead_letter_page import DeadLetterPage
-    from .dead_letter_signatures import DeadLetterSignatures
-    from .dead_letter_summary import DeadLetterSummary
-    from .define_job_queue_response import DefineJobQueueResponse
-    from .delete_dead_letters_response import DeleteDeadLettersResponse
-    from .delete_group_response import DeleteGroupResponse
-    from .delete_message_response import DeleteMessageResponse
-    from .delete_queue_response import DeleteQueueResponse
-    from .delivered_lag import DeliveredLag
-    from .delivery_error_type_0 import DeliveryErrorType0
-    from .disk_status import DiskStatus
-    from .doctor_finding import DoctorFinding
-    from .doctor_finding_severity import DoctorFindingSeverity
-    from .doctor_report import DoctorReport
-    from .enqueue_request import EnqueueRequest
-    from .enqueue_response import EnqueueResponse
-    from .enqueued_job import EnqueuedJob
-    from .ensure_job_queue_response import EnsureJobQueueResponse
-    from .error import Error
-    from .error_signature import ErrorSignature
-    from .export_page import ExportPage
-    from .export_record import ExportRecord
-    from .extend_leases_request import ExtendLeasesRequest
-    from .extend_leases_response import ExtendLeasesResponse
-    from .extend_request import ExtendRequest
-    from .extend_response import ExtendResponse
-    from .failed_files import FailedFiles
-    from .fetch_entry import FetchEntry
-    from .fetch_request import FetchRequest
-    from .fetch_response import FetchResponse
-    from .fetched_entry import FetchedEntry
-    from .fetched_entry_error import FetchedEntryError
-    from .fetched_record import FetchedRecord
-    from .found_job import FoundJob
-    from .found_job_state import FoundJobState
-    from .get_consumer_group_response_200 import GetConsumerGroupResponse200
-    from .group_controls_request import GroupControlsRequest
-    from .group_controls_type_0 import GroupControlsType0
-    from .group_count import GroupCount
-    from .group_delivery import GroupDelivery
-    from .group_delivery_status import GroupDeliveryStatus
-    from .group_stats import GroupStats
-    from .group_stats_page import GroupStatsPage
-    from .health import Health
-    from .health_database import HealthDatabase
-    from .health_status import HealthStatus
-    from .identity import Identity
-    from .job import Job
-    from .job_awaiting import JobAwaiting
-    from .job_count_step import JobCountStep
-    from .job_count_step_counts import JobCountStepCounts
-    from .job_counts import JobCounts
-    from .job_details import JobDetails
-    from .job_page import JobPage
-    from .job_query import JobQuery
-    from .job_rules import JobRules
-    from .job_search_page import JobSearchPage
-    from .job_selection import JobSelection
-    from .job_state import JobState
-    from .job_state_count import JobStateCount
-    from .job_step import JobStep
-    from .job_step_request import JobStepRequest
-    from .job_wait import JobWait
-    from .journal_answer import JournalAnswer
-    from .journal_batch_request import JournalBatchRequest
-    from .journal_batch_response import JournalBatchResponse
-    from .journal_call import JournalCall
-    from .journal_entry import JournalEntry
-    from .journal_page import JournalPage
-    from .kafka_group_type_0 import KafkaGroupType0
-    from .kafka_member import KafkaMember
-    from .kept_dead_letter import KeptDeadLetter
-    from .kept_dead_letter_result import KeptDeadLetterResult
-    from .kind_change import KindChange
-    from .kind_change_previous_kind import KindChangePreviousKind
-    from .kind_change_request import KindChangeRequest
-    from .kv_delete_request import KVDeleteRequest
-    from .kv_entry import KVEntry
-    from .kv_list_request import KVListRequest
-    from .kv_namespace import KVNamespace
-    from .kv_namespace_list import KVNamespaceList
-    from .kv_operation import KVOperation
-    from .kv_operation_op import KVOperationOp
-    from .kv_page import KVPage
-    from .kv_put_request import KVPutRequest
-    from .kv_request import KVRequest
-    from .kv_response import KVResponse
-    from .kv_result import KVResult
-    from .kv_switch_request import KVSwitchRequest
-    from .kv_switches import KVSwitches
-    from .label_messages import LabelMessages
-    from .lag_numbers import LagNumbers
-    from .lagging_partition import LaggingPartition
-    from .latest_message import LatestMessage
-    from .leaf import Leaf
-    from .lease_extension import LeaseExtension
-    from .letter_error import LetterError
-    from .limited_partition import LimitedPartition
-    from .limited_partition_limit import LimitedPartitionLimit
-    from .limited_partition_page import LimitedPartitionPage
-    from .list_jobs_state import ListJobsState
-    from .listed_job import ListedJob
-    from .listed_job_state import ListedJobState
-    from .listed_worker import ListedWorker
-    from .located_jobs import LocatedJobs
-    from .logged_out import LoggedOut
-    from .maintenance_status import MaintenanceStatus
-    from .maintenance_task import MaintenanceTask
-    from .maintenance_task_list import MaintenanceTaskList
-    from .me import Me
-    from .memory_metrics import MemoryMetrics
-    from .message_consumer import MessageConsumer
-    from .message_detail import MessageDetail
-    from .message_detail_status import MessageDetailStatus
-    from .message_list import MessageList
-    from .message_mode import MessageMode
-    from .message_mode_type import MessageModeType
-    from .message_point import MessagePoint
-    from .message_search_page import MessageSearchPage
-    from .message_series import MessageSeries
-    from .message_series_interval import MessageSeriesInterval
-    from .message_state import MessageState
-    from .missing_dead_letter import MissingDeadLetter
-    from .missing_dead_letter_result import MissingDeadLetterResult
-    from .missing_message import MissingMessage
-    from .my_cluster import MyCluster
-    from .named_trace import NamedTrace
-    from .named_trace_list import NamedTraceList
-    from .namespace_list import NamespaceList
-    from .namespace_numbers import NamespaceNumbers
-    from .new_job import NewJob
-    from .offset_range import OffsetRange
-    from .open_journal_request import OpenJournalRequest
-    from .open_journal_response import OpenJournalResponse
-    from .output_request import OutputRequest
-    from .overview import Overview
-    from .overview_lag import OverviewLag
-    from .overview_messages import OverviewMessages
-    from .overview_throughput import OverviewThroughput
-    from .pagination import Pagination
-    from .parked_point import ParkedPoint
-    from .parked_replicas import ParkedReplicas
-    from .partition_depth import PartitionDepth
-    from .partition_liveness import PartitionLiveness
-    from .partition_page import PartitionPage
-    from .partition_state import PartitionState
-    from .partition_status import PartitionStatus
-    from .percentiles import Percentiles
-    from .periodic_schedule import PeriodicSchedule
-    from .periodic_schedule_catch_up import PeriodicScheduleCatchUp
-    from .periodic_schedule_status import PeriodicScheduleStatus
-    from .pin import Pin
-    from .pin_page import PinPage
-    from .pool_metrics import PoolMetrics
-    from .pop_autopilot import PopAutopilot
-    from .pop_response import PopResponse
-    from .pop_switch import PopSwitch
-    from .popped_message import PoppedMessage
-    from .postgres_stats import PostgresStats
-    from .postgres_stats_active_queries_item import PostgresStatsActiveQueriesItem
-    from .postgres_stats_autovacuum_status_item import PostgresStatsAutovacuumStatusItem
-    from .postgres_stats_buffer_config import PostgresStatsBufferConfig
-    from .postgres_stats_buffer_usage import PostgresStatsBufferUsage
-    from .postgres_stats_cache_summary import PostgresStatsCacheSummary
-    from .postgres_stats_database import PostgresStatsDatabase
-    from .postgres_stats_database_cache import PostgresStatsDatabaseCache
-    from .postgres_stats_dead_tuples_item import PostgresStatsDeadTuplesItem
-    from .postgres_stats_hot_updates_item import PostgresStatsHotUpdatesItem
-    from .postgres_stats_index_cache_item import PostgresStatsIndexCacheItem
-    from .postgres_stats_table_cache_item import PostgresStatsTableCacheItem
-    from .postgres_stats_table_sizes_item import PostgresStatsTableSizesItem
-    from .probe import Probe
-    from .probe_status import ProbeStatus
-    from .process_metrics import ProcessMetrics
-    from .processor_shares import ProcessorShares
-    from .progress_request import ProgressRequest
-    from .purge_response import PurgeResponse
-    from .push_item import PushItem
-    from .push_request import PushRequest
-    from .push_result import PushResult
-    from .push_result_status import PushResultStatus
-    from .push_switch_result import PushSwitchResult
-    from .queue_counts import QueueCounts
-    from .queue_definition import QueueDefinition
-    from .queue_deletion_preview import QueueDeletionPreview
-    from .queue_depth import QueueDepth
-    from .queue_detail import QueueDetail
-    from .queue_detail_kind import QueueDetailKind
-    from .queue_identity import QueueIdentity
-    from .queue_lag_point import QueueLagPoint
-    from .queue_list import QueueList
-    from .queue_liveness import QueueLiveness
-    from .queue_ops import QueueOps
-    from .queue_ops_point import QueueOpsPoint
-    from .queue_option import QueueOption
-    from .queue_option_list import QueueOptionList
-    from .queue_option_list_kind import QueueOptionListKind
-    from .queue_option_type import QueueOptionType
-    from .queue_options import QueueOptions
-    from .queue_partition import QueuePartition
-    from .queue_pause import QueuePause
-    from .queue_segments import QueueSegments
-    from .queue_settings import QueueSettings
-    from .queue_stats import QueueStats
-    from .queue_stats_page import QueueStatsPage
-    from .queue_status import QueueStatus
-    from .queue_status_config import QueueStatusConfig
-    from .queue_status_item import QueueStatusItem
-    from .queue_status_list import QueueStatusList
-    from .queue_status_totals_doc import QueueStatusTotalsDoc
-    from .queue_summary import QueueSummary
-    from .queue_task import QueueTask
-    from .queue_totals_list import QueueTotalsList
-    from .rate_limit_type_0 import RateLimitType0
-    from .record_result_request import RecordResultRequest
-    from .record_result_response import RecordResultResponse
-    from .redrive_job_request import RedriveJobRequest
-    from .redrive_job_response import RedriveJobResponse
-    from .redrive_response import RedriveResponse
-    from .redrive_result import RedriveResult
-    from .redrive_result_result import RedriveResultResult
-    from .refusal_request import RefusalRequest
-    from .refusal_response import RefusalResponse
-    from .reopen_request import ReopenRequest
-    from .reopen_request_kind import ReopenRequestKind
-    from .replay_failure import ReplayFailure
-    from .replay_failure_result import ReplayFailureResult
-    from .replay_request import ReplayRequest
-    from .replay_response import ReplayResponse
-    from .replay_response_result import ReplayResponseResult
-    from .replayed_as import ReplayedAs
-    from .replayed_as_status import ReplayedAsStatus
-    from .replica import Replica
-    from .reported_schedule import ReportedSchedule
-    from .reported_task import ReportedTask
-    from .request_counts import RequestCounts
-    from .request_efficiency import RequestEfficiency
-    from .reservation_request import ReservationRequest
-    from .retention_bucket import RetentionBucket
-    from .retention_bucket_rules import RetentionBucketRules
-    from .retention_compaction import RetentionCompaction
-    from .retention_cut import RetentionCut
-    from .retention_dead_letters import RetentionDeadLetters
-    from .retention_deleted import RetentionDeleted
-    from .retention_deleted_rules import RetentionDeletedRules
-    from .retention_grouped import RetentionGrouped
-    from .retention_grouped_rules import RetentionGroupedRules
-    from .retention_hashes import RetentionHashes
-    from .retention_preview import RetentionPreview
-    from .retention_range import RetentionRange
-    from .retention_rule_done import RetentionRuleDone
-    from .retention_rule_sum import RetentionRuleSum
-    from .retention_rules import RetentionRules
-    from .retention_series import RetentionSeries
-    from .retention_status import RetentionStatus
-    from .retention_sums import RetentionSums
-    from .retire_definition_request import RetireDefinitionRequest
-    from .retry_count import RetryCount
-    from .schedule_deletion import ScheduleDeletion
-    from .schedule_firing import ScheduleFiring
-    from .schedule_page import SchedulePage
-    from .schedule_request import ScheduleRequest
-    from .schedule_request_catch_up import ScheduleRequestCatchUp
-    from .seek_partition_response import SeekPartitionResponse
-    from .seek_preview import SeekPreview
-    from .seek_request import SeekRequest
-    from .seek_response import SeekResponse
-    from .segment_place import SegmentPlace
-    from .server_status import ServerStatus
-    from .server_status_status import ServerStatusStatus
-    from .shared_state import SharedState
-    from .signal_request import SignalRequest
-    from .signal_response import SignalResponse
-    from .sink_list import SinkList
-    from .sink_status import SinkStatus
-    from .spawn_request import SpawnRequest
-    from .spawn_response import SpawnResponse
-    from .stats_history import StatsHistory
-    from .stats_point import StatsPoint
-    from .stats_summary import StatsSummary
-    from .stats_summary_engine import StatsSummaryEngine
-    from .stats_summary_namespaces_struct import StatsSummaryNamespacesStruct
-    from .stats_summary_system_struct import StatsSummarySystemStruct
-    from .stats_summary_tasks_struct import StatsSummaryTasksStruct
-    from .status import Status
-    from .status_errors import StatusErrors
-    from .status_leases import StatusLeases
-    from .status_letters import StatusLetters
-    from .status_messages import StatusMessages
-    from .status_worker import StatusWorker
-    from .stored_counts import StoredCounts
-    from .stored_job import StoredJob
-    from .stored_job_page import StoredJobPage
-    from .stored_message import StoredMessage
-    from .stream_ack import StreamAck
-    from .stream_ack_result_type_0 import StreamAckResultType0
-    from .stream_cycle_request import StreamCycleRequest
-    from .stream_cycle_result import StreamCycleResult
-    from .stream_partition import StreamPartition
-    from .stream_partition_page import StreamPartitionPage
-    from .stream_push_item import StreamPushItem
-    from .stream_push_result import StreamPushResult
-    from .stream_query import StreamQuery
-    from .stream_query_deletion import StreamQueryDeletion
-    from .stream_query_list import StreamQueryList
-    from .stream_query_request import StreamQueryRequest
-    from .stream_registration import StreamRegistration
-    from .stream_state import StreamState
-    from .stream_state_op import StreamStateOp
-    from .stream_state_page import StreamStatePage
-    from .stream_state_request import StreamStateRequest
-    from .stream_state_row import StreamStateRow
-    from .subscription_request import SubscriptionRequest
-    from .subscription_response import SubscriptionResponse
-    from .switch import Switch
-    from .system_metrics import SystemMetrics
-    from .system_point import SystemPoint
-    from .system_replica import SystemReplica
-    from .system_values import SystemValues
-    from .system_values_cpu_struct import SystemValuesCPUStruct
-    from .system_values_database_struct import SystemValuesDatabaseStruct
-    from .system_values_memory_struct import SystemValuesMemoryStruct
-    from .system_values_shared_state_struct import SystemValuesSharedStateStruct
-    from .task_activity import TaskActivity
-    from .task_definition import TaskDefinition
-    from .task_definition_state import TaskDefinitionState
-    from .task_definitions import TaskDefinitions
-    from .task_error_cause import TaskErrorCause
-    from .task_errors import TaskErrors
-    from .task_function import TaskFunction
-    from .task_health import TaskHealth
-    from .task_history import TaskHistory
-    from .task_job_counts import TaskJobCounts
-    from .task_list import TaskList
-    from .task_numbers import TaskNumbers
-    from .task_point import TaskPoint
-    from .task_schedule import TaskSchedule
-    from .task_stats import TaskStats
-    from .task_stats_page import TaskStatsPage
-    from .throughput import Throughput
-    from .throughput_point import ThroughputPoint
-    from .time_range import TimeRange
-    from .timer import Timer
-    from .timer_list import TimerList
-    from .timer_lookup import TimerLookup
-    from .timer_operation import TimerOperation
-    from .timer_operation_op import TimerOperationOp
-    from .timer_queue import TimerQueue
-    from .timer_queue_page import TimerQueuePage
-    from .timer_result import TimerResult
-    from .timer_result_status import TimerResultStatus
-    from .timers_request import TimersRequest
-    from .timers_response import TimersResponse
-    from .trace import Trace
-    from .trace_list import TraceList
-    from .trace_name import TraceName
-    from .trace_name_list import TraceNameList
-    from .trace_refusal import TraceRefusal
-    from .trace_request import TraceRequest
-    from .trace_response import TraceResponse
-    from .transaction_item import TransactionItem
-    from .transaction_operation import TransactionOperation
-    from .transaction_operation_type import TransactionOperationType
-    from .transaction_request import TransactionRequest
-    from .transaction_response import TransactionResponse
-    from .transaction_response_reason import TransactionResponseReason
-    from .transaction_result import TransactionResult
-    from .transaction_result_type import TransactionResultType
-    from .unfinished_jobs import UnfinishedJobs
-    from .wait_request import WaitRequest
-    from .wait_response import WaitResponse
-    from .waiting_group import WaitingGroup
-    from .worker_list import WorkerList
-    from .worker_metrics import WorkerMetrics
-    from .worker_point import WorkerPoint
-    from .worker_removal import WorkerRemoval
-    from .worker_report import WorkerReport
-    from .worker_report_response import WorkerReportResponse
-    from .worker_report_response_priorities import WorkerReportResponsePriorities
-    from .worker_status import WorkerStatus
-    from .worker_summary import WorkerSummary
-    from .worker_task import WorkerTask
-    from .workload import Workload
-    from .workload_now import WorkloadNow
-    from .workload_row import WorkloadRow
-    from .workload_series import WorkloadSeries
-    from .workload_sums import WorkloadSums
-    from .workload_window import WorkloadWindow
-else:
-
-    def __getattr__(name: str) -> object:
-        if name in _MODULES:
-            value = globals()[name] = getattr(
-                import_module(f".{_MODULES[name]}", __name__), name
-            )
-            return value
-        if name in _MODULES.values():
-            return import_module(f".{name}", __name__)
-        raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
-
-    def __dir__() -> list[str]:
-        return sorted({*globals(), *_MODULES, *_MODULES.values()})
