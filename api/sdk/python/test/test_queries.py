@@ -8,7 +8,7 @@ import time
 import uuid
 from dataclasses import dataclass
 from datetime import UTC, date, datetime
-from typing import Any, TypeVar
+from typing import Any
 
 import httpx
 from patience import PATIENCE, eventually
@@ -25,10 +25,9 @@ class Order:
 
 
 DAY = date(2027, 1, 4)
-T = TypeVar("T")
 
 
-def some(value: T | None) -> T:
+def some[T](value: T | None) -> T:
     assert value is not None
     return value
 

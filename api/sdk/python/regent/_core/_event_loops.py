@@ -2,12 +2,9 @@
 
 import asyncio
 from collections.abc import Callable
-from typing import Generic, TypeVar
-
-T = TypeVar("T")
 
 
-class PerLoop(Generic[T]):
+class PerLoop[T]:
     """A value for each event loop. A connection works only in its own, but a client created at import sees many."""
 
     def __init__(self, create: Callable[[], T]):

@@ -9,7 +9,7 @@ import queue
 import threading
 from collections.abc import Callable
 from concurrent.futures import Future
-from typing import Any, TypeVar
+from typing import Any
 
 from ._waiting import Interrupted
 
@@ -17,8 +17,7 @@ from ._waiting import Interrupted
 # that has come just before it began to wait.
 _SIGNAL_INTERVAL = 0.5
 
-T = TypeVar("T")
-_Then = Callable[[T | None, BaseException | None], None]
+type _Then[T] = Callable[[T | None, BaseException | None], None]
 
 
 class Pool:
@@ -46,11 +45,11 @@ class Pool:
 
         threading.Thread(target=main, name="regent", daemon=True).start()
 
-    def start(self, function: Callable[[], T], then: _Then[T]) -> None:
+    def start[T](self, function: Callable[[], T], then: _Then[T]) -> None:
         """Call function in a thread, and then pass on its result and its error in the same thread."""
         self._calls.put((function, then))
 
-    def submit(self, function: Callable[[], T]) -> Future[T]:
+    def submit[T](self, function: Callable[[], T]) -> Future[T]:
         """Do the same as start with a future, as an executor does."""
         future: Future[Any] = Future()
 
@@ -64,7 +63,7 @@ class Pool:
         self.start(lambda: function() if future.set_running_or_notify_cancel() else None, then)
         return future
 
-    async def run(self, function: Callable[..., T], *args: Any, **kwargs: Any) -> T:
+    async def run[T](self, function: Callable[..., T], *args: Any, **kwargs: Any) -> T:
         call = functools.partial(contextvars.copy_context().run, function, *args, **kwargs)
         return await asyncio.wrap_future(self.submit(call))
 
@@ -109,7 +108,7 @@ class GrowingPool(Pool):
         self._idle = [None] * idle  # an element for each idle thread; a Semaphore takes as long as a short call
         self._keep, self._added, self._counting = keep, 0, threading.Lock()
 
-    def start(self, function: Callable[[], T], then: _Then[T]) -> None:
+    def start[T](self, function: Callable[[], T], then: _Then[T]) -> None:
         def release(result: T | None, error: BaseException | None) -> None:
             if not (self._added > self._keep and self._leave()):
                 self._idle.append(None)
@@ -133,7 +132,7 @@ class GrowingPool(Pool):
         return True
 
 
-def _complete(function: Callable[[], T], then: _Then[T]) -> None:
+def _complete[T](function: Callable[[], T], then: _Then[T]) -> None:
     try:
         result = function()
     except Exception as error:

@@ -4,11 +4,9 @@ import functools
 import json
 import re
 from collections.abc import Generator
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from ._encoding import encode_json
-
-T = TypeVar("T")
 
 
 class Statement(NamedTuple):
@@ -27,7 +25,7 @@ def _with_placeholder(sql: str, placeholder: str) -> str:
     return re.sub(r"\$(\d)", placeholder, sql)
 
 
-Operation = Generator[Statement, str, T]
+type Operation[T] = Generator[Statement, str, T]
 """Yields a statement and receives its only value, or its error."""
 
 

@@ -3,9 +3,6 @@
 import asyncio
 import contextlib
 from collections.abc import Awaitable, Callable
-from typing import TypeVar
-
-T = TypeVar("T")
 
 _TICK = 0.025  # a timer that is later than this shows that the event loop was blocked
 # If it stays blocked, a wait ends after this many further seconds, but gets at least this many turns.
@@ -58,7 +55,7 @@ class Interrupter(asyncio.Event):
                 await self.wait()
         return not self.is_set()
 
-    async def limit(self, work: Awaitable[T], linger: float = 0) -> T:
+    async def limit[T](self, work: Awaitable[T], linger: float = 0) -> T:
         """Await work. If it still runs linger seconds after the event, cancel it and raise Interrupted."""
         try:
             async with asyncio.timeout(None) as timeout:

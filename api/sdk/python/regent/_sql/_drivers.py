@@ -6,11 +6,9 @@ Libraries are looked up in sys.modules. One that the application has not importe
 import functools
 import sys
 from collections.abc import Awaitable, Callable, Mapping
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from ._statements import Statement
-
-F = TypeVar("F")
 
 _IDLE = 0  # libpq's status of a connection that is not in a transaction
 
@@ -200,7 +198,7 @@ def _unsupported(handle: object) -> TypeError:
     return TypeError(f"within cannot use {_type_name(handle)}: pass {_lookup(_INSTEAD, handle) or _SUPPORTED}")
 
 
-def _lookup(table: Mapping[str, F], handle: object) -> F | None:
+def _lookup[F](table: Mapping[str, F], handle: object) -> F | None:
     return next((value for name, value in table.items() if _is(handle, name)), None)
 
 

@@ -17,7 +17,7 @@ from .._core._items import Encoded, copy_headers
 from .._core._reference import build_reference
 from .._core._statement import Operation as Operation
 from .._core._statement import Statement as Statement
-from .._core._statement import T, query, sqlstate
+from .._core._statement import query, sqlstate
 from .._core._types import Item, Message
 from ..rest.models.job import Job
 
@@ -157,7 +157,7 @@ def encode_messages(queue: str, items: Iterable[Item]) -> list[Encoded]:
     ]
 
 
-def _unless_encrypted(kind: str, target: str, operation: Operation[T]) -> Operation[T]:
+def _unless_encrypted[T](kind: str, target: str, operation: Operation[T]) -> Operation[T]:
     """Run an operation that sends a value, unless its queue is encrypted. PostgreSQL would log the refused value."""
     key, now = (kind, target), time.monotonic()
     if now - _unencrypted.get(key, -math.inf) > _TRUSTED_FOR:

@@ -11,15 +11,13 @@ import os
 import socket
 import threading
 from collections.abc import Coroutine
-from typing import Any, TypeVar
+from typing import Any
 
 import httpx
 
 from .._core._pool import Pool
 from ._hangup import WORKER
 from ._pools import AsyncPool
-
-T = TypeVar("T")
 
 
 class BackgroundPool(AsyncPool):
@@ -59,5 +57,5 @@ def _event_loop(pid: int) -> asyncio.AbstractEventLoop:
     return loop
 
 
-async def _in_background(work: Coroutine[Any, Any, T]) -> T:
+async def _in_background[T](work: Coroutine[Any, Any, T]) -> T:
     return await asyncio.wrap_future(asyncio.run_coroutine_threadsafe(work, _event_loop(os.getpid())))

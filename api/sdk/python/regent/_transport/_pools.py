@@ -12,7 +12,7 @@ import weakref
 from collections import deque
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
 from dataclasses import dataclass
-from typing import Any, Generic, TypeVar, cast
+from typing import Any, cast
 
 import httpx
 
@@ -22,17 +22,15 @@ from ._hangup import WORKER
 MAX_IDLE, IDLE_SECONDS = 100, 30
 LIMITS = httpx.Limits(max_connections=None, max_keepalive_connections=MAX_IDLE, keepalive_expiry=IDLE_SECONDS)
 
-T = TypeVar("T", httpx.HTTPTransport, httpx.AsyncHTTPTransport)
-
 
 @dataclass(eq=False)
-class _Connection(Generic[T]):
+class _Connection[T: (httpx.HTTPTransport, httpx.AsyncHTTPTransport)]:
     transport: T
     stream: Any = None  # the network stream of its latest response
     idle_since: float = 0
 
 
-class _Connections(Generic[T]):
+class _Connections[T: (httpx.HTTPTransport, httpx.AsyncHTTPTransport)]:
     """The connections of one pool, or of one of its event loops.
 
     Two processes that share a connection read each other's responses. The process ids are compared, because some

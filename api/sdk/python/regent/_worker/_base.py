@@ -5,7 +5,7 @@ import contextvars
 import inspect
 import logging
 from collections.abc import Awaitable, Callable, Coroutine
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 import httpx
 
@@ -27,8 +27,6 @@ from ._lifetime import Lifetime
 from ._options import Options
 from ._proxy import ProxyOutage
 from ._slots import Share
-
-T = TypeVar("T")
 
 _log = logging.getLogger("regent")
 
@@ -126,7 +124,7 @@ class WorkerBase:
             self.cancel()
         self.stopping.set()
 
-    def spawn(
+    def spawn[T](
         self, work: Coroutine[Any, Any, T], then: Callable[[T | None], None], ends_itself: bool = False
     ) -> asyncio.Task[T]:
         """Run work in a task and pass its result to then. If it raises or is canceled, stop and pass None.
@@ -151,7 +149,7 @@ class WorkerBase:
         task.add_done_callback(done)
         return task
 
-    async def run_exchange(self, caller: Caller, exchange: Exchange[T]) -> T:
+    async def run_exchange[T](self, caller: Caller, exchange: Exchange[T]) -> T:
         """Run an operation of the client."""
         return await run_async(caller, exchange)
 
@@ -185,7 +183,7 @@ class WorkerBase:
         """Make a request that waits for messages."""
         return await self.request("GET", path, params=params)
 
-    async def retry(self, call: Callable[[], Awaitable[T]], until: Interrupter, linger: float = 0) -> T:
+    async def retry[T](self, call: Callable[[], Awaitable[T]], until: Interrupter, linger: float = 0) -> T:
         """Repeat call until it succeeds or is rejected. Raise Interrupted at most linger seconds after until."""
         attempt, outage = 1, ProxyOutage()
         while True:

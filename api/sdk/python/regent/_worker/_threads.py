@@ -10,7 +10,7 @@ import contextlib
 import contextvars
 import inspect
 import threading
-from typing import Any, TypeVar
+from typing import Any
 
 import httpx
 
@@ -25,8 +25,6 @@ from .._transport._requests import Requests
 from ._calls import Calls
 from ._options import Options
 from ._worker import Worker
-
-T = TypeVar("T")
 
 # Limits a pop unless the previous one could have been hung up. With some transports, a stop must wait for the pop.
 _SHORT_WAIT_MS = 1000
@@ -73,7 +71,7 @@ class ThreadedWorker(Worker):
         self.loop.call_later(Worker.pop_linger, hang_up)
         await super()._close()
 
-    async def run_exchange(self, caller: Caller, exchange: Exchange[T]) -> T:
+    async def run_exchange[T](self, caller: Caller, exchange: Exchange[T]) -> T:
         """Run an operation of the client in a request thread."""
         return await self._request_threads.run(run, caller, exchange)
 

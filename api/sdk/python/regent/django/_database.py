@@ -3,7 +3,7 @@
 import contextlib
 import re
 from collections.abc import Iterator
-from typing import Any, TypeVar
+from typing import Any
 
 from django.conf import settings
 from django.core.exceptions import ImproperlyConfigured
@@ -12,8 +12,6 @@ from django.db import DEFAULT_DB_ALIAS, connections, transaction
 from .._core._exchange import drive
 from .._sql import _drivers
 from .._sql._statements import Operation
-
-T = TypeVar("T")
 
 
 def alias() -> str:
@@ -53,7 +51,7 @@ def in_transaction() -> Iterator[Any]:
         yield connection
 
 
-def execute(operation: Operation[T]) -> T:
+def execute[T](operation: Operation[T]) -> T:
     """Run the statements of an operation in one transaction, and return its result."""
     with in_transaction() as connection:
         return drive(operation, _drivers.synchronous(connection))

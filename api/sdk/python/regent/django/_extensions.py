@@ -1,7 +1,7 @@
 """What Regent adds to the tasks of django.tasks."""
 
 from collections.abc import AsyncIterable, Callable, Iterable, Mapping, Sequence
-from typing import Any, TypeVar, Unpack
+from typing import Any, Unpack
 
 from .._tasks import _journal_spawn, _query
 from .._tasks._children import AsyncChild, AsyncChildren, Child, Children
@@ -17,12 +17,10 @@ from ._backend import Backend
 from ._queue_task import OPTIONS_ATTRIBUTE, check_options
 from ._task_scope import TaskScope
 
-F = TypeVar("F")
-
 Arguments = Sequence[Any] | Mapping[str, Any]
 
 
-def options(**options: Unpack[TaskOptions]) -> Callable[[F], F]:
+def options[F](**options: Unpack[TaskOptions]) -> Callable[[F], F]:
     """Return a decorator that gives a task of django.tasks the options of Regent.task. Write it below @task.
 
     The task gets a queue of its own, whose name is its dotted path, and which regent_worker runs together with its
