@@ -179,6 +179,33 @@ func TestClockRepairWaitsForOpenPushes(t *testing.T) {
 	require.Equal(t, []string{"1"}, r.pop("q"))
 }
 
+// The reference of an arrival has the time of its enqueue instead of an offset.
+func TestClockRepairKeepsTheReferencesOfArrivals(t *testing.T) {
+	r := newClockRace(t)
+	r.clock.Step(t, day)
+	r.Exec(`SELECT queen.define_job_queue_v1('task', '{}')`)
+	references := enginetest.Column[string](t, r.DB, `SELECT j.reference
+		FROM jsonb_array_elements('[{}, {}, {"priority": "low"}, {"partition": "k"}]') o, queen.enqueue_v2('task', '1', o) j`)
+	r.Exec(maintain)
+	const places = `SELECT concat(j.state, j.partition, j."offset") FROM unnest($1::text[]) r, queen.get_job_v2(r) j`
+	before := enginetest.Column[string](t, r.DB, places, references)
+	r.clock.Step(t, -day)
+	r.Exec(repairNow)
+	require.Equal(t, before, enginetest.Column[string](t, r.DB, places, references))
+}
+
+// The safe time takes the first arrival for the oldest.
+func TestAnArrivalFromTheFutureHidesNoLaterOne(t *testing.T) {
+	r := newClockRace(t)
+	r.clock.Step(t, day)
+	r.Exec(`SELECT queen.define_job_queue_v1('task', '{}'), queen.enqueue_v2('task', '1')`)
+	r.clock.Step(t, -day)
+	r.Exec(repairNow)
+	r.Exec(`SELECT queen.enqueue_v2('task', '2')`)
+	r.clock.Step(t, time.Minute)
+	require.Contains(t, enginetest.Scalar[string](t, r.DB, `SELECT concat(held_by) FROM queen._safe_time('epoch')`), "have not entered the log")
+}
+
 func TestRolledBackClockRepairChangesNothing(t *testing.T) {
 	r := newClockRace(t)
 	r.pass(day)

@@ -14,7 +14,7 @@ DECLARE
         WHERE greatest(p.last_write_at + interval '2 seconds', p.last_stamp, p.oldest_live_at, p.created_at) > p_now);
     v_segments bigint;
 BEGIN
-    PERFORM queen._repair_sink_pointers(v_ids, p_now);
+    PERFORM queen._repair_sink_pointers(v_ids, p_now), queen._record_future_arrivals(v_ids, p_now);
     UPDATE queen.log_segments s
     SET created_at = p_now + f.rank * interval '1 microsecond',
         original_created_at = coalesce(s.original_created_at, s.created_at)
@@ -65,6 +65,26 @@ LANGUAGE sql STABLE AS $$
     ) s
     WHERE h.id = ANY (p_partition_ids)
 $$;
+
+/*
+ * Records the places of the former arrivals that are stamped after p_now, as _follow_arrivals does for late ones. The time in
+ * their references will no longer lead to their segments. Call it before the segments are changed.
+ */
+CREATE OR REPLACE FUNCTION queen._record_future_arrivals(p_partition_ids uuid[], p_now timestamptz) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    INSERT INTO queen.log_timer_outcomes (job_hash, deliver_at, state, partition_id, "offset")
+    SELECT queen._job_hash(f.tenant_id, f.queue, CASE WHEN queen._is_default_or_spread(p.name) THEN 'Default' ELSE p.name END, job.id),
+        queen._id_time(job.id), 'fired', f.partition_id, f.base_offset + job.number - 1
+    FROM queen._future_segments(p_partition_ids, p_now) f
+    JOIN queen.log_partitions p ON p.id = f.partition_id
+    JOIN queen.log_segments s ON s.partition_id = f.partition_id AND s.base_offset = f.base_offset AND s.offsets IS NULL
+    CROSS JOIN LATERAL unnest(s.transaction_ids) WITH ORDINALITY job (id, number)
+    -- Other UUIDs have random bits in place of the position, which are almost never so low.
+    WHERE queen._id_position(job.id) < queen._first_position(pg_current_xact_id()) AND queen._id_time(job.id) > p_now
+    ORDER BY f.created_at -- a redriven job has its id again
+    ON CONFLICT DO NOTHING;
+END $$;
 
 /*
  * Moves each sink's pointer that lies in the future to just after the new timestamp of the last segment before it. Call

@@ -85,8 +85,8 @@ BEGIN
     DELETE FROM queen.workers w WHERE w.reported_at > p_now; -- those that are running report again
 END $$;
 
--- Repairs queues, ids, dead letters, checks, keys and the positions of maintenance. Timers and waits stay, because their time may have been
--- given as an absolute one. So do counters that existed before, because an increment does not renew their expiry.
+-- Repairs queues, arrivals, ids, dead letters, checks, keys and the positions of maintenance. Timers and waits stay, because their time may have
+-- been given as an absolute one. So do counters that existed before, because an increment does not renew their expiry.
 CREATE OR REPLACE FUNCTION queen._repair_other_times(p_now timestamptz) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
@@ -97,6 +97,9 @@ BEGIN
             THEN p_now ELSE q.ids_recorded_from END
     WHERE greatest(q.created_at, q.deleted_at,
         CASE WHEN q.records_completions THEN coalesce(q.ids_recorded_from, queen._ids_upgraded_at()) END) > p_now;
+    -- _arrivals_since would miss the later arrivals. enqueued_at stays, because references contain it.
+    UPDATE queen.arrivals a SET began_at = p_now
+    WHERE a.ctid = ANY (ARRAY(SELECT x.ctid FROM queen.arrivals x WHERE x.began_at > p_now FOR UPDATE SKIP LOCKED));
     UPDATE queen.job_ids k SET stored_at = CASE WHEN k.stored_at > p_now THEN p_now ELSE k.stored_at END, checked_at = p_now,
         released_at = CASE WHEN k.released_at = k.stored_at THEN least(k.stored_at, p_now) ELSE k.released_at END
     WHERE k.checked_at > p_now; -- which is never before stored_at
