@@ -57,3 +57,15 @@ func TestMovingAllArrivalsPassesEachOnce(t *testing.T) {
 	require.Zero(t, left)
 	require.Less(t, read, 3*5000)
 }
+
+// The statistics usually show no unsettled partition, which makes their index look cheaper than the primary key.
+func TestAMoveDoesNotSearchTheUnsettledPartitionsForEachKey(t *testing.T) {
+	conn := dbtest.New(t).Conn(t)
+	const enqueue = `SELECT queen.enqueue_v2('q', '1', jsonb_build_object('partition', 'k' || n)) FROM generate_series(1, 500) n`
+	enginetest.ExecAll(t, conn, `SELECT queen.define_job_queue_v1('q', '{}')`, enqueue, `SELECT queen.log_move_arrivals_step_v1()`,
+		`VACUUM ANALYZE queen.log_partitions`, `UPDATE queen.log_partitions SET settled = false`, enqueue,
+		enginetest.Begin, `SELECT queen.log_move_arrivals_step_v1()`)
+	var read int
+	require.NoError(t, conn.QueryRow(t.Context(), `SELECT pg_stat_get_xact_tuples_returned('queen.log_partitions_unsettled_idx'::regclass)`).Scan(&read))
+	require.Less(t, read, 5000)
+}

@@ -47,8 +47,9 @@ DECLARE
 BEGIN
     WITH ends AS MATERIALIZED (
         SELECT target.*, head.txns_start, head.head_offset, head.head_stamp, head.head_cum, queen._id_seed(head.id) AS seed,
-            (SELECT p.last_write_at + interval '1 second' FROM queen.log_partitions p
-                WHERE p.id = head.id AND NOT p.settled AND p.oldest_live_at IS NOT NULL AND p.oldest_txn_at IS NOT NULL) AS lazy_until,
+            -- CASE rules out the partial indexes.
+            (SELECT CASE WHEN NOT p.settled AND p.oldest_live_at IS NOT NULL AND p.oldest_txn_at IS NOT NULL
+                THEN p.last_write_at + interval '1 second' END FROM queen.log_partitions p WHERE p.id = head.id) AS lazy_until,
             (SELECT t.high FROM queen.log_txns t WHERE t.partition_id = head.id AND t.base_offset >= head.txns_start
                 ORDER BY t.base_offset DESC LIMIT 1) AS highest_id
         FROM unnest(p_targets) target
