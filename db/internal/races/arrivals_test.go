@@ -244,6 +244,9 @@ func TestNoWatermarkPassesAnArrival(t *testing.T) {
 			r.Wants(r.A, popPayloads)
 			arrival(r, 1, withKey)
 			for _, statement := range []string{
+				// A partition that the move creates would count as written now.
+				`INSERT INTO queen.log_partitions (queue_id, name, last_write_at)
+					SELECT id, 'a', date_trunc('second', now()) - interval '2 hours' FROM queen.queues`,
 				`DELETE FROM queen.consumer_watermarks`,
 				`UPDATE queen.arrivals SET began_at = began_at - interval '1 hour', enqueued_at = enqueued_at - interval '1 hour'`,
 				`INSERT INTO queen.clock_marks (marked_at, xid) VALUES (now(), '3')`,
