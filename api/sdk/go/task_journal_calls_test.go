@@ -21,6 +21,7 @@ import (
 type journalStub struct {
 	mu    sync.Mutex
 	sizes []int // the number of calls in each request
+	alone bool  // the calls of a shared request must be repeated alone
 }
 
 func (s *journalStub) RoundTrip(r *http.Request) (*http.Response, error) {
@@ -40,6 +41,10 @@ func (s *journalStub) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 	var results []string
 	for _, call := range request.Calls {
+		if s.alone && len(request.Calls) > 1 {
+			results = append(results, `{"alone":true}`)
+			continue
+		}
 		results = append(results, fmt.Sprintf(`{"open":{"postponeMs":%d}}`, call.Open.Offset))
 	}
 	return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(strings.NewReader(`{"results":[` + strings.Join(results, ",") + `]}`))}, nil
@@ -94,5 +99,21 @@ func TestASharedJournalCallOutlastsItsFirstCaller(t *testing.T) {
 		_, err := calls.do(t.Context(), actionOpen, nil)
 		require.NoError(t, err)
 		require.Equal(t, []int{2}, stub.sizes)
+	})
+}
+
+func TestAJournalCallIsRepeatedAloneWithoutABackoff(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		stub, began := &journalStub{alone: true}, time.Now()
+		calls := stub.calls(t, 2)
+		var callers sync.WaitGroup
+		for i := range 2 {
+			callers.Go(func() {
+				response, err := calls.do(t.Context(), actionOpen, map[string]any{"offset": i})
+				assert.Equal(t, []any{int64(i), nil}, []any{response.PostponeMs, err})
+			})
+		}
+		callers.Wait()
+		require.Equal(t, []any{[]int{2, 1, 1}, 2 * time.Second}, []any{stub.sizes, time.Since(began)})
 	})
 }
