@@ -74,7 +74,7 @@ BEGIN
     RETURN NEXT r_from;
 END $$;
 
--- Does for arrivals what _expand_timers does for timers. They are newer than every stored job, as they will be after their move.
+-- Does for arrivals what _expand_timers does for timers. They precede every stored job, so that a move between two pages hides none.
 CREATE OR REPLACE FUNCTION queen._expand_arrivals(f queen._job_filter, m queen._job_mark) RETURNS queen._expansion
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
