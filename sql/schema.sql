@@ -43,6 +43,8 @@ CREATE TABLE queen.arrivals (
     -- 65,536 times xid, plus the number of earlier arrivals of that transaction.
     "position" bigint NOT NULL,
     xid xid8 NOT NULL,
+    -- The start of its transaction. No arrival with this xid or a later one gets an earlier timestamp.
+    began_at timestamp with time zone NOT NULL,
     enqueued_at timestamp with time zone NOT NULL,
     -- 0 for normal, 3000 for high and 6000 for low priority.
     priority_base integer NOT NULL,

@@ -20,7 +20,7 @@ CREATE INDEX arrivals_xid_idx ON queen.arrivals (xid) WITH (deduplicate_items = 
 COMMENT ON TABLE queen.arrivals IS 'The jobs that enqueue_v2 has stored, until a pop or maintenance moves them into the log.';
 COMMENT ON COLUMN queen.arrivals.id IS 'The id of the job. It begins with enqueued_at and ends with position.';
 COMMENT ON COLUMN queen.arrivals.position IS '65,536 times xid, plus the number of earlier arrivals of that transaction.';
-COMMENT ON COLUMN queen.arrivals.began_at IS 'The start of its transaction. No arrival with this xid or a later one was enqueued earlier.';
+COMMENT ON COLUMN queen.arrivals.began_at IS 'The start of its transaction. No arrival with this xid or a later one gets an earlier timestamp.';
 COMMENT ON COLUMN queen.arrivals.priority_base IS '0 for normal, 3000 for high and 6000 for low priority.';
 COMMENT ON COLUMN queen.arrivals.key IS 'The name of its partition, or NULL if any will do.';
 COMMENT ON COLUMN queen.arrivals.canceled_for IS 'The groups for which it is canceled. An empty name stands for all.';

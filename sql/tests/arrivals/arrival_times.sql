@@ -47,6 +47,21 @@ BEGIN
     ASSERT pg_temp.stored_at('restored', r_restored) >= now();
 END $$;
 
+-- So does a restored job that the bounds have hidden. A repair that finds none changes no time.
+DO $$
+DECLARE
+    r_arrival queen.arrivals;
+BEGIN
+    PERFORM queen.define_job_queue_v1('hidden', '{}'), queen._narrow_positions(true);
+    r_arrival := pg_temp.arrive('hidden', now() - interval '2 hours');
+    PERFORM queen.repair_sequences_v1(), queen.log_move_arrivals_step_v1(), queen._narrow_positions(true);
+    ASSERT pg_temp.stored_at('hidden', r_arrival) = r_arrival.enqueued_at;
+    r_arrival := pg_temp.arrive('hidden', now() - interval '1 hour');
+    UPDATE queen.arrivals a SET xid = '3', position = queen._first_position('3');
+    PERFORM queen.repair_sequences_v1(), queen.log_move_arrivals_step_v1();
+    ASSERT pg_temp.stored_at('hidden', r_arrival) >= now();
+END $$;
+
 -- A job that was enqueued before the clock was repaired is not stored in the future.
 DO $$
 DECLARE

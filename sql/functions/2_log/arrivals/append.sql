@@ -31,7 +31,8 @@ END $$;
 /*
  * Appends each arrival as a segment with the time of its enqueue. The result is that of a push at that time which commits only
  * now; see _arrivals_since. A job is stamped later if its partition has a later message, and earlier if the clock has been repaired.
- * One that was restored from a cluster with higher transaction ids gets the present time, because _arrivals_since may have missed it.
+ * _arrivals_since may have missed a restored job. That gets the present time if its cluster had higher transaction ids, and the time
+ * of _reveal_arrivals if the bounds had hidden it.
  */
 CREATE OR REPLACE FUNCTION queen._append_with_times(r_queue queen.queues, p_arrivals queen.arrivals[], p_targets queen._arrival_target[])
 RETURNS void
@@ -60,7 +61,7 @@ BEGIN
             ends.head_cum + sum(job.bytes) OVER by_time AS cum_bytes, greatest(ends.highest_id, max(job.id) OVER by_time) AS high
         FROM (
             SELECT a AS arrival, coalesce(a.key, '') AS key, a.priority_base, a.id::text COLLATE "C" AS id,
-                CASE WHEN a.xid <= v_last_xid THEN least(a.enqueued_at, v_now) ELSE v_now END AS at,
+                CASE WHEN a.xid <= v_last_xid THEN least(greatest(a.enqueued_at, a.began_at), v_now) ELSE v_now END AS at,
                 36 + octet_length(a.payload) + coalesce(octet_length(a.headers), 0) AS bytes
             FROM unnest(p_arrivals) a) job
         FULL JOIN ends ON coalesce(ends.key, '') COLLATE "C" = job.key AND ends.priority_base = job.priority_base

@@ -66,10 +66,13 @@ BEGIN
     END IF;
 END $$;
 
--- Makes the next search read all positions. It waits for _narrow_positions.
-CREATE OR REPLACE FUNCTION queen._forget_positions() RETURNS void
+-- Makes the next search read all positions. If the bounds have hidden an arrival, the archive may have passed its time, so all
+-- arrivals then count as begun now. It waits for _narrow_positions.
+CREATE OR REPLACE FUNCTION queen._reveal_arrivals() RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     PERFORM pg_advisory_xact_lock(queen._lock_id('arrival_bounds'));
+    UPDATE queen.arrivals a SET began_at = (SELECT clock_timestamp())
+    WHERE EXISTS (SELECT FROM queen.arrivals hidden WHERE NOT hidden.position <@ (SELECT queen._possible_positions()));
     DELETE FROM queen.arrival_bounds;
 END $$;

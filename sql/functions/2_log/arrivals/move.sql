@@ -106,12 +106,12 @@ END $$;
 
 /*
  * Moves the arrivals of a queue before a pop, and returns their partitions. Of a backlog that needs several moves, it also takes
- * the jobs that the pop must prefer to the oldest. For p_wanted, see _move_arrivals.
+ * the jobs that the pop must prefer to the oldest: those of p_key, or else of a higher priority. For p_wanted, see _move_arrivals.
  *
  * Locks:     as _move_arrivals; never waits.
  * Bounds:    two moves, and a search among 100,000 arrivals.
  */
-CREATE OR REPLACE FUNCTION queen._move_for_pop(p_queue_id uuid, p_wanted integer DEFAULT 0) RETURNS uuid[]
+CREATE OR REPLACE FUNCTION queen._move_for_pop(p_queue_id uuid, p_wanted integer DEFAULT 0, p_key text DEFAULT NULL) RETURNS uuid[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_oldest record := queen._move_arrivals(p_queue_id, p_wanted => p_wanted);
@@ -125,8 +125,9 @@ BEGIN
     SELECT range_agg(queen._just(urgent.position)) INTO v_urgent
     FROM (
         SELECT backlog.position
-        FROM (SELECT a.position, a.priority_base FROM queen._arrivals(p_queue_id, r_oldest.last_position) a LIMIT 100000) backlog
-        WHERE backlog.priority_base = 3000 OR backlog.priority_base = 0 AND v_may_have_low
+        FROM (SELECT a.position, a.priority_base, a.key FROM queen._arrivals(p_queue_id, r_oldest.last_position) a LIMIT 100000) backlog
+        WHERE CASE WHEN p_key IS NULL THEN backlog.priority_base = 3000 OR backlog.priority_base = 0 AND v_may_have_low
+            ELSE backlog.key = p_key END
         ORDER BY backlog.priority_base DESC, backlog.position LIMIT queen._max_moved()) urgent;
     RETURN r_oldest.partition_ids || (SELECT m.partition_ids FROM queen._move_arrivals(p_queue_id, p_positions => coalesce(v_urgent, '{}')) m);
 END $$;

@@ -1,4 +1,4 @@
--- Every search for arrivals, except the doctor's, goes through the functions of this file. All but the last are inlined.
+-- Every search for arrivals, except those for hidden ones, goes through the functions of this file. All but the last are inlined.
 
 -- Returns the arrivals of a queue from a position on, in order.
 CREATE OR REPLACE FUNCTION queen._arrivals(p_queue_id uuid, p_from bigint DEFAULT 0) RETURNS SETOF queen.arrivals

@@ -29,7 +29,7 @@ DECLARE
     r_pop queen._pop_request := queen._subscribe(
         queen._new_pop(p_tenant_id, p_consumer_group, p_batch, p_max_partitions, p_lease_seconds, p_auto_ack,
             p_subscription_mode, p_subscription_from, nullif(ARRAY[p_worker], ARRAY[NULL])),
-        p_queue, p_partition IS NOT NULL, p_conflation, p_waited_ms);
+        p_queue, p_partition, p_conflation, p_waited_ms);
     v_slices queen.slice_row[] := queen._pop(r_pop, queen._partition_list(r_pop.queue_id, p_partition));
 BEGIN
     IF r_pop.has_journals THEN

@@ -16,7 +16,7 @@ DECLARE
     r_pop queen._pop_request := queen._subscribe(
         queen._new_pop(p_tenant_id, p_consumer_group, p_subscription_mode => p_subscription_mode,
             p_subscription_from => p_subscription_from),
-        p_queue, false, p_conflation, p_waited_ms);
+        p_queue, p_partition => NULL, p_conflation => p_conflation, p_waited_ms => p_waited_ms);
 BEGIN
     IF r_pop.conflates IS NOT NULL THEN
         PERFORM queen._touch_group(r_pop.queue_id, r_pop.consumer_group, 0);

@@ -52,7 +52,8 @@ BEGIN
         FROM queen._subscription(r_pop) s;
     END IF;
     FOREACH v_name IN ARRAY v_names LOOP
-        r_queue := queen._subscribe(r_pop, v_name, false, p_conflation, coalesce(p_waited_ms, 0));
+        r_queue := queen._subscribe(r_pop, v_name, p_partition => NULL, p_conflation => p_conflation,
+            p_waited_ms => coalesce(p_waited_ms, 0));
         CONTINUE WHEN r_queue.conflates IS NULL;
         PERFORM queen._touch_group(r_queue.queue_id, r_pop.consumer_group,
             CASE WHEN r_pop.auto_ack IS NOT TRUE THEN r_queue.lease_seconds ELSE 0 END);

@@ -31,7 +31,7 @@ END $$;
 
 /*
  * Validates a request and calls _load_queue. On the group's first pop it registers the group, after creating the queue
- * if necessary. A pop of one partition does neither, except that it registers a group that asks for conflation. Before that, it
+ * if necessary. A pop of one partition, p_partition, does neither, except that it registers a group that asks for conflation. Before that, it
  * moves the queue's arrivals, which are older than the subscription.
  *
  * p_waited_ms marks a repeated attempt of a waiting pop. It does not create a deleted queue again, and the messages
@@ -43,7 +43,7 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._subscribe(
     r_pop queen._pop_request,
     p_queue text,
-    p_one_partition boolean,
+    p_partition text,
     p_conflation boolean,
     p_waited_ms integer
 ) RETURNS queen._pop_request
@@ -52,10 +52,8 @@ DECLARE
     r_loaded queen._pop_request := queen._load_queue(r_pop, p_queue);
 BEGIN
     IF r_loaded.records_completions OR r_loaded.unordered THEN
-        IF p_one_partition THEN -- its jobs can be anywhere among them
-            PERFORM queen._move_all_arrivals(r_loaded.queue_id, p_wait => false);
-        ELSIF current_setting('transaction_isolation') = 'read committed' THEN
-            PERFORM queen._move_for_pop(r_loaded.queue_id);
+        IF current_setting('transaction_isolation') = 'read committed' THEN
+            PERFORM queen._move_for_pop(r_loaded.queue_id, p_key => p_partition);
         END IF;
     END IF;
     -- The names of a registered group were checked when it registered.
@@ -77,7 +75,7 @@ BEGIN
         PERFORM queen._record_return(r_pop) WHERE queen._has_reset(r_pop.queue_id, r_pop.consumer_group);
     END IF;
     IF r_loaded.conflates IS NULL AND (CASE WHEN r_loaded.queue_id IS NULL
-        THEN NOT p_one_partition AND p_waited_ms IS NULL ELSE NOT p_one_partition OR p_conflation END) THEN
+        THEN p_partition IS NULL AND p_waited_ms IS NULL ELSE p_partition IS NULL OR p_conflation END) THEN
         -- A first pop that rolled back left no cursor, but its registration locked the queue row.
         r_pop.random_order := (SELECT queen._rolled_back(q.xmax) FROM queen.queues q WHERE q.id = r_loaded.queue_id);
         IF r_loaded.records_completions THEN -- any that the move above has left would count as new

@@ -69,7 +69,7 @@ BEGIN
     WHERE p.safe_value > coalesce(pg_sequence_last_value(p.sequence), -1);
     -- This changes no setting. Unlike setval, it makes other sessions discard the versions that they have cached.
     ALTER SEQUENCE queen.kv_version_seq NO CYCLE;
-    PERFORM queen._forget_positions(); -- the copied arrivals have those of another cluster
+    PERFORM queen._reveal_arrivals(); -- copied ones have the positions of another cluster
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
 COMMENT ON FUNCTION queen.repair_sequences_v1() IS
