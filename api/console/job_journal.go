@@ -13,7 +13,7 @@ import (
 const journalPanel = "journal"
 
 var entryKinds = map[string]string{"step": "Step", "sleep": "Sleep", "signal": "Signal", "signal_wait": "Wait for signal",
-	"spawn": "Spawn", "child_wait": "Wait for children"}
+	"spawn": "Spawn", "child_wait": "Wait for children", "patch": "Patch"}
 
 // jobJournal shows one page of a job's steps, waits, signals and children.
 func jobJournal(r *request, j wire.Job) (ui.Node, error) {
@@ -73,6 +73,10 @@ func journalEntry(j wire.Job, e wire.JournalEntry) ui.Entry {
 		entry.Open, entry.Summary = true, ui.Badge(ui.Accent, "Enqueueing")
 	case e.State == "waiting":
 		entry.Open, entry.Summary = true, ui.Join(ui.Badge(ui.Accent, "Waiting"), ui.Muted(waitLimit(e)))
+	case e.Kind == "patch" && string(e.Value) == "true":
+		entry.Summary = ui.Muted("takes the new branch")
+	case e.Kind == "patch":
+		entry.Summary = ui.Muted("keeps the old branch")
 	case e.Kind == "child_wait":
 		var ended struct{ Failed int64 }
 		_ = json.Unmarshal(e.Value, &ended) // without counts, the entry shows only its duration

@@ -5,14 +5,14 @@ import (
 	"time"
 )
 
-// JournalEntry is a step, wait, signal or spawn of a job. Its kind, name and number identify it.
+// JournalEntry is a step, wait, signal, spawn or patch of a job. Its kind, name and number identify it.
 type JournalEntry struct {
-	Kind      string          `json:"kind" doc:"One of step, sleep, signal, signal_wait, spawn and child_wait. Later releases may add others." example:"step"`
+	Kind      string          `json:"kind" doc:"One of step, sleep, signal, signal_wait, spawn, child_wait and patch. Later releases may add others." example:"step"`
 	Name      string          `json:"name" example:"charge"`
 	Number    int32           `json:"number" doc:"Counts from 0 the waits for the same signal or children. It is 0 for the other kinds."`
-	Call      int32           `json:"call,omitempty" doc:"Orders the steps, waits and spawns as the job's function has called them. A signal has none."`
+	Call      int32           `json:"call,omitempty" doc:"Orders the steps, waits and spawns as the job's function has called them. A signal has none, and a patch has that of the call before it, if any."`
 	State     string          `json:"state" doc:"One of completed, retrying and failed (a step), waiting, timed_out (a wait) and started (a spawn that has not read all of its items)." example:"completed"`
-	Value     json.RawMessage `json:"value,omitempty" doc:"The result of a step or the value of a signal. A completed child_wait has an object with the numbers completed and failed, and the task of the children."`
+	Value     json.RawMessage `json:"value,omitempty" doc:"The result of a step, the value of a signal or the answer of a patch. A completed child_wait has an object with the numbers completed and failed, and the task of the children."`
 	Encrypted bool            `json:"encrypted,omitempty" doc:"The value is still encrypted, because this server lacks its key. The routes for workers return 503 instead."`
 	Error     *string         `json:"error,omitempty" doc:"The latest error of a step, or for a child_wait that of the first child that has failed."`
 	ErrorType *string         `json:"errorType,omitempty" doc:"The name of the type of a step's error." example:"TimeoutError"`
@@ -103,8 +103,8 @@ type OpenJournalRequest struct {
 // OpenJournalResponse has the entries that a job replays.
 type OpenJournalResponse struct {
 	JournalID   string         `json:"journalId" doc:"A UUID that is unique to the job, and changes only in a redrive with fromStep. The key of a step is the UUID version 5 of its name in this namespace."`
-	Entries     []JournalEntry `json:"entries" nullable:"false" doc:"The steps, waits and spawns that have ended. It has no signals."`
-	Retrying    []JournalEntry `json:"retrying,omitempty" doc:"The steps that have had an error, and will run again."`
+	Entries     []JournalEntry `json:"entries" nullable:"false" doc:"The steps, waits, spawns and patches that have ended. It has no signals."`
+	Retrying    []JournalEntry `json:"retrying,omitempty" doc:"The calls that the job will repeat: steps that have had an error, and waits and spawns that have not ended."`
 	PostponeMs  int64          `json:"postponeMs,omitempty" doc:"Children that a rewind has forgotten have not ended, so postpone the job before its first call. It is delivered earlier when they end."`
 	Canceled    bool           `json:"canceled,omitempty" doc:"Whether the job has been canceled."`
 	LastAttempt bool           `json:"lastAttempt,omitempty" doc:"The job has no retry left. It replaces the value from the popped message."`
@@ -172,13 +172,13 @@ type SpawnResponse struct {
 	Canceled bool `json:"canceled" required:"false" doc:"Whether the parent has been canceled."`
 }
 
-// AwaitRequest begins a wait, or asks how it has ended.
+// AwaitRequest begins a wait, or asks how it has ended. It also asks for the answer of a patch.
 type AwaitRequest struct {
 	JobLease
-	Kind      string     `json:"kind" enum:"sleep,signal_wait,child_wait"`
-	Name      string     `json:"name" doc:"The name of the sleep, signal or spawn." example:"approved"`
+	Kind      string     `json:"kind" enum:"sleep,signal_wait,child_wait,patch"`
+	Name      string     `json:"name" doc:"The name of the sleep, signal, spawn or patch." example:"approved"`
 	Number    int32      `json:"number,omitempty" minimum:"0" doc:"How often the job's function has already waited for this signal or these children."`
-	Call      int32      `json:"call,omitempty" minimum:"0" doc:"One more than the highest call among the entries that this run has reached. By default, the entry follows all others."`
+	Call      int32      `json:"call,omitempty" minimum:"0" doc:"One more than the highest call among the entries that this run has reached. By default, the entry follows all others. A patch needs it, and leaves the number to the next call."`
 	TimeoutMs *int64     `json:"timeoutMs,omitempty" nullable:"true" minimum:"0" doc:"The duration of a sleep, or the timeout of another wait. Only the request that begins the wait counts."`
 	Until     *time.Time `json:"until,omitempty" nullable:"true" doc:"Instead of timeoutMs."`
 }

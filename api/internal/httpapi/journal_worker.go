@@ -63,8 +63,9 @@ func (h *journalWorkerHandler) register(api *router) {
 		"If an earlier lease has not finished the spawn, each of its children stands for one equal item of this lease.",
 		wire.SpawnRequest{JobLease: lease, Name: "pages", Queue: "pages", Last: true, Jobs: []wire.NewJob{{Payload: json.RawMessage(`{"page":1}`)}}},
 		jsonReply[wire.SpawnResponse](api, "Each item has its child.", wire.SpawnResponse{})), h.spawn)
-	route(api, auth.ReadWrite, operation("await-entry", "await", "Wait for a time, a signal or children",
-		"It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay.",
+	route(api, auth.ReadWrite, operation("await-entry", "await", "Wait for a time, a signal or children, or record a patch",
+		"It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. "+
+			"A patch completes at once. Its value is false if the job already had a step, wait or spawn from call on when it first asked, and otherwise true.",
 		wire.AwaitRequest{JobLease: lease, Kind: "signal_wait", Name: "approved", TimeoutMs: new(int64(3600000))},
 		jsonReply[wire.AwaitResponse](api, "The wait.", wire.AwaitResponse{PostponeMs: 3600000,
 			Entry: wire.JournalEntry{Kind: "signal_wait", Name: "approved", State: "waiting", CreatedAt: exampleStep.CreatedAt}})), h.await)

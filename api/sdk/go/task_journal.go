@@ -18,6 +18,8 @@ import (
 
 const (
 	kindStep, kindSleep, kindSignalWait, kindSpawn, kindChildWait = "step", "sleep", "signal_wait", "spawn", "child_wait"
+	// A patch is a wait that ends at once.
+	kindPatch = "patch"
 
 	maxNameLength = 255
 	// lateRequestTime is how long a request to the journal may continue after the handler's context is done, or after its own
@@ -165,8 +167,8 @@ func decodeRecorded[T any](text json.RawMessage) (value T, err error) {
 	return value, nil
 }
 
-// Journal returns the steps, waits, signals and spawns of a job of a task with Steps, in the order in which its handler has
-// called them.
+// Journal returns the steps, waits, signals, spawns and patches of a job of a task with Steps, in the order in which its
+// handler has called them.
 func (j *Job[R]) Journal(ctx context.Context) (entries []rest.JournalEntry, _ error) {
 	if j.client == nil {
 		return nil, errNoClient

@@ -47,8 +47,11 @@ type jobRun struct {
 	// open sets the next fields at the first call. They do not change afterward.
 	open      func() error
 	journalID uuid.UUID
-	// entries has those that have ended, and retrying the steps that have had an error and will run again.
+	// entries has those that have ended, and retrying those that have begun and will be repeated.
 	entries, retrying map[entryKey]rest.JournalEntry
+
+	// patches has the rest.JournalEntry for the entryKey of each patch that the run has asked for.
+	patches sync.Map
 
 	mu        sync.Mutex
 	stopped   error

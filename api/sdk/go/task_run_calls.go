@@ -92,7 +92,9 @@ func (r *jobRun) admit(c *runCall) error {
 			r.failures[i].isPast = true
 		}
 	}
-	r.uses[first]++
+	if c.kind != kindPatch { // all calls for a patch share one entry
+		r.uses[first]++
+	}
 	r.calls = append(r.calls, c)
 	r.unordered = append(r.unordered, c)
 	return nil
@@ -108,6 +110,9 @@ func (r *jobRun) assignOrders() {
 			entry, isKnown = r.retrying[c.entryKey]
 		}
 		c.order = r.lastOrder + 1
+		if c.kind == kindPatch { // it only tells the journal how far the run has come
+			continue
+		}
 		if isKnown {
 			c.order = orZero(entry.Call)
 		}

@@ -69,7 +69,7 @@ func (r *jobRun) wait(ctx context.Context, kind, name string, timeout *time.Dura
 		return err
 	}
 	defer r.leave(c)
-	entry, recorded := r.entries[c.entryKey]
+	entry, recorded := r.endedWait(c.entryKey)
 	if !recorded {
 		if entry, err = r.await(ctx, c, timeout); err != nil {
 			return err

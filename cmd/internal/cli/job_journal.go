@@ -77,6 +77,10 @@ func entryDetails(e wire.JournalEntry) string {
 			text += fmt.Sprintf(", %d canceled", c.Canceled)
 		}
 		return text
+	case e.Kind == "patch" && string(e.Value) == "true":
+		return "takes the new branch"
+	case e.Kind == "patch":
+		return "keeps the old branch"
 	case e.Error != nil:
 		return textCell(*e.Error, valueWidth)
 	case e.State == "waiting" && e.Until != nil:

@@ -7,6 +7,7 @@ import (
 	"math"
 	"net/http"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/google/uuid"
@@ -128,6 +129,9 @@ func (s *store) answerCall(action string, request journalRequest) (status int, b
 	case "record":
 		return j.recordStep(request)
 	case "await":
+		if request.Kind == "patch" {
+			return j.recordPatch(request)
+		}
 		return j.await(request)
 	default:
 		e := j.entry(request.Kind, request.Name, request.Number)
@@ -141,10 +145,11 @@ func (s *store) answerCall(action string, request journalRequest) (status int, b
 
 func (j *job) open() map[string]any {
 	j.marked, j.status.ExpiresAt = nil, nil
-	ended := slices.DeleteFunc(j.listEntries(), func(e rest.JournalEntry) bool {
-		return e.Kind == "signal" || e.State == "waiting" || e.State == "started" || e.State == "retrying"
-	})
-	retrying := slices.DeleteFunc(j.listEntries(), func(e rest.JournalEntry) bool { return e.State != "retrying" })
+	isOpen := func(e rest.JournalEntry) bool {
+		return e.State == "waiting" || e.State == "started" || e.State == "retrying"
+	}
+	ended := slices.DeleteFunc(j.listEntries(), func(e rest.JournalEntry) bool { return e.Kind == "signal" || isOpen(e) })
+	retrying := slices.DeleteFunc(j.listEntries(), func(e rest.JournalEntry) bool { return !isOpen(e) })
 	response := map[string]any{"journalId": j.id, "entries": ended, "retrying": retrying}
 	if !haveEnded(j.forgottenChildren) {
 		j.awaiting, j.hasNewWait = &rest.JournalEntry{Kind: "rewind"}, false
@@ -179,6 +184,34 @@ func (j *job) recordStep(request journalRequest) (status int, body any) {
 	}
 	j.status.Attempts, response.LastAttempt = new(j.attempts), new(j.isLastAttempt())
 	return http.StatusOK, response
+}
+
+func (j *job) recordPatch(request journalRequest) (status int, body any) {
+	e := &rest.JournalEntry{Kind: "patch", Name: request.Name, Call: new(request.Call - 1), State: "completed"}
+	e.Value = strconv.AppendBool(nil, !j.hasPassed(request.Call))
+	if err := j.journal.add(e); err != nil {
+		return refusal(http.StatusRequestEntityTooLarge, "QN413", err.Error())
+	}
+	return http.StatusOK, map[string]any{"entry": e}
+}
+
+// hasPassed reports whether a step, wait or spawn follows those that a run has reached. See _has_passed in patches.sql.
+func (j *journal) hasPassed(nextCall int32) bool {
+	var previous int32
+	var spawnsEnded time.Time
+	for _, e := range j.entries {
+		if e.Kind == "signal" || e.Kind == "patch" {
+			continue
+		}
+		if *e.Call >= nextCall && e.CreatedAt.After(spawnsEnded) {
+			return true
+		}
+		if e.Kind == "spawn" && *e.Call < nextCall && *e.Call > previous && e.EndedAt != nil && e.EndedAt.After(spawnsEnded) {
+			spawnsEnded = *e.EndedAt
+		}
+		previous = *e.Call
+	}
+	return false
 }
 
 func (j *job) await(request journalRequest) (status int, body any) {

@@ -53,7 +53,7 @@ func (s *store) answerRedrive(j *job, r *http.Request) (status int, body any) {
 func (j *journal) forgotten(fromStep string) (entries []*rest.JournalEntry) {
 	from := slices.IndexFunc(j.entries, func(e *rest.JournalEntry) bool { return e.Name == fromStep && e.Kind != "signal" })
 	for _, e := range j.entries {
-		isLater := from >= 0 && e.Kind != "signal" && *e.Call >= *j.entries[from].Call ||
+		isLater := from >= 0 && e.Kind != "signal" && rewindOrder(e) >= rewindOrder(j.entries[from]) ||
 			from >= 0 && e.Kind == "signal" && e.CreatedAt.After(j.entries[from].CreatedAt)
 		if isLater || e.Name == fromStep || e.State == "retrying" || slices.Contains(j.marked, e) {
 			entries = append(entries, e)
@@ -65,6 +65,14 @@ func (j *journal) forgotten(fromStep string) (entries []*rest.JournalEntry) {
 		}
 	}
 	return entries
+}
+
+// rewindOrder puts a patch between the call whose number it shares and the next one.
+func rewindOrder(e *rest.JournalEntry) int32 {
+	if e.Kind == "patch" {
+		return 2**e.Call + 1
+	}
+	return 2 * *e.Call
 }
 
 // redrive makes a dead letter a new pending job.

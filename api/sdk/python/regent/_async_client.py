@@ -21,6 +21,7 @@ from ._stream_loop import AsyncStream
 from ._tasks._decorators import AsyncArgumentTaskDecorator, AsyncTaskDecorator
 from ._tasks._filter import JobFilter
 from ._tasks._job import AsyncJobHandle
+from ._tasks._journal_patch import apatched, patched
 from ._tasks._journal_step import astep, step, step_key
 from ._tasks._journal_wait import asleep, await_for_signal, sleep, wait_for_signal
 from ._tasks._kinds import AsyncArgumentTask, AsyncTask
@@ -273,6 +274,8 @@ class AsyncRegent:
     asleep = staticmethod(asleep)
     wait_for_signal = _exchange.static(wait_for_signal)
     await_for_signal = _exchange.static(await_for_signal)
+    patched = staticmethod(patched)
+    apatched = staticmethod(apatched)
 
     commit = _exchange.awaitable(_transaction.commit)
     set_output = _exchange.awaitable(_output.set_output)

@@ -50,7 +50,7 @@ $$;
 
 /*
  * Returns the call_number of a new entry of a kind. If p_call is 0, the entry follows all others. A signal is no call, so it
- * shares the number of the last one.
+ * shares the number of the last one. A patch shares that of the call before p_call.
  *
  * Raises:    QN400 for an invalid p_call.
  */
@@ -60,7 +60,7 @@ BEGIN
     IF (p_call BETWEEN 0 AND 1000000) IS NOT TRUE THEN
         PERFORM queen._raise('QN400', 'call must be from 0 to 1000000', 'call');
     ELSIF p_call > 0 THEN
-        RETURN p_call;
+        RETURN p_call - (p_kind = 'patch')::integer;
     END IF;
     RETURN (p_kind <> 'signal')::integer + coalesce((
         SELECT queen._call_of(e) FROM queen.job_journal e
@@ -108,8 +108,8 @@ BEGIN
 END $$;
 
 /*
- * Adds a wait, signal or spawn to a journal, and reports whether it is new. p_bytes is the size of its value, and p_call is as in
- * _call_number.
+ * Adds a wait, signal, spawn or patch to a journal, and reports whether it is new. p_bytes is the size of its value, and p_call is
+ * as in _call_number.
  *
  * Locks:     the new row. It waits for a transaction that is adding the same one.
  * Raises:    as _call_number and _check_journal_size.

@@ -43,6 +43,6 @@ BEGIN
     RETURN queen._numbered_page('entries', v_entries, v_next);
 END $$;
 COMMENT ON FUNCTION queen.get_journal_v1(text, text, integer, uuid) IS
-'Returns a page of the steps, waits, signals and spawns of a job, in the order in which its function has called them. A signal '
+'Returns a page of the steps, waits, signals, spawns and patches of a job, in the order in which its function has called them. A signal '
 'follows the entries that existed at its arrival. A spawn has the counts of its children. '
 'If the result has the member next, pass that as p_after.';

@@ -1,7 +1,7 @@
 /*
- * Begins a wait, or records how it has ended.
+ * Begins a wait, or records how it has ended. A patch is a wait that ends at once, with its answer as the value.
  *
- * Locks:     as _leased_job, the entry, then as _reset_attempts; waits at most 5 s for each.
+ * Locks:     as _leased_job, for a patch as _has_passed, the entry, then as _reset_attempts; waits at most 5 s for each.
  * Isolation: READ COMMITTED.
  * Raises:    QN400 for an invalid argument, or a task with one run for each key; as _leased_job and _add_entry; 55P03.
  */
@@ -34,6 +34,13 @@ BEGIN
     w.until := coalesce(p_until,
         CASE WHEN p_timeout_ms IS NOT NULL THEN w.created_at + least(p_timeout_ms, 1e14)::float8 * interval '1 ms' END);
     PERFORM queen._check_wait(j, w, p_timeout_ms, p_until);
+    IF p_kind = 'patch' THEN
+        IF (p_call > 0) IS NOT TRUE THEN
+            PERFORM queen._raise('QN400', 'a patch needs call, which tells how far the run has come', 'call');
+        END IF;
+        w.state := 'completed';
+        w.value := to_json(NOT queen._has_passed(j, p_call));
+    END IF;
     -- Each further wait for a signal returns its value again, so that counts toward the size of the journal.
     v_is_new := queen._add_entry(j.journal_id, j.journal_offset, w, CASE WHEN p_kind = 'signal_wait' AND p_number > 0 THEN (
         SELECT coalesce(max(queen._value_bytes(s.value, s.encrypted)), 0)
@@ -67,15 +74,18 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_await_entry_v1(uuid, bigint, text, text, text, integer, bigint, timestamptz, text, uuid, integer) IS
 'Returns how a sleep or a wait for a signal or children has ended, or else the milliseconds for which to postpone the leased job. '
-'The first call for an entry sets its time limit.';
+'The first call for an entry sets its time limit. The kind patch completes at once: its value is false if the journal had a step, '
+'wait or spawn from p_call on at the first call, and otherwise true.';
 
 -- Raises QN400 unless a job may begin the wait w.
 CREATE OR REPLACE FUNCTION queen._check_wait(j queen._held_job, w queen.job_journal, p_timeout_ms bigint, p_until timestamptz) RETURNS void
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     PERFORM queen._check_entry_name(w.name);
-    IF (w.kind IN ('sleep', 'signal_wait', 'child_wait')) IS NOT TRUE THEN
-        PERFORM queen._raise('QN400', 'kind must be sleep, signal_wait or child_wait', 'kind');
+    IF (w.kind IN ('sleep', 'signal_wait', 'child_wait', 'patch')) IS NOT TRUE THEN
+        PERFORM queen._raise('QN400', 'kind must be sleep, signal_wait, child_wait or patch', 'kind');
+    ELSIF w.kind = 'patch' AND (w.number <> 0 OR w.until IS NOT NULL) THEN
+        PERFORM queen._raise('QN400', 'a patch has no number, timeoutMs or until', 'kind');
     ELSIF (w.number = 0 OR w.number > 0 AND w.kind <> 'sleep') IS NOT TRUE THEN
         PERFORM queen._raise('QN400', 'number must not be negative, and must be 0 for a sleep', 'number');
     ELSIF p_timeout_ms < 0 THEN

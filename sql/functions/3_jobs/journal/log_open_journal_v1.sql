@@ -45,10 +45,10 @@ BEGIN
         FOR r IN
             SELECT * FROM queen.job_journal e
             WHERE e.partition_id = j.journal_id AND e."offset" = j.journal_offset AND e.kind <> 'signal'
-              AND e.state NOT IN ('waiting', 'started')
+              AND NOT (e.state IN ('waiting', 'started') AND e.kind IN ('step', 'hook', 'rewind'))
         LOOP
             v_bytes := CASE WHEN r.kind = 'child_wait' THEN queen._inline_bytes(r) END;
-            IF r.state = 'retrying' THEN
+            IF r.state IN ('retrying', 'waiting', 'started') THEN -- the run needs their numbers
                 v_retrying := array_append(v_retrying, queen._entry_document(r));
             ELSIF v_bytes <= v_free_bytes THEN
                 v_free_bytes := v_free_bytes - v_bytes;
@@ -70,5 +70,5 @@ BEGIN
         'canceled', j.canceled, 'lastAttempt', queen._is_last_attempt(j));
 END $$;
 COMMENT ON FUNCTION queen.log_open_journal_v1(uuid, bigint, text, text, text, uuid) IS
-'Returns the steps, waits and spawns of a leased job that have ended, and the steps that will run again. With p_step, it '
+'Returns the steps, waits, spawns and patches of a leased job that have ended, and those that it will repeat. With p_step, it '
 'returns only that step; if that has ended, the job gets all of its attempts again.';

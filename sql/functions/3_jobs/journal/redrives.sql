@@ -9,12 +9,12 @@
 CREATE OR REPLACE FUNCTION queen._entries_to_forget(p_partition_id uuid, p_offset bigint, p_from_step text) RETURNS queen.job_journal[]
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    v_from integer; -- the call
+    v_from integer; -- the call, as _rewind_order counts
     v_position integer; -- for signals, which count by their arrival
     v_since timestamptz; -- for a step that has committed by itself, and so has no position
 BEGIN
     IF p_from_step IS NOT NULL THEN
-        SELECT min(queen._call_of(e)) FILTER (WHERE e.position > 0), min(e.position) FILTER (WHERE e.position > 0),
+        SELECT min(queen._rewind_order(e)) FILTER (WHERE e.position > 0), min(e.position) FILTER (WHERE e.position > 0),
             min(e.created_at) FILTER (WHERE e.position = 0)
         INTO v_from, v_position, v_since FROM queen.job_journal e
         WHERE e.partition_id = p_partition_id AND e."offset" = p_offset AND e.name = p_from_step COLLATE "C"
@@ -27,7 +27,7 @@ BEGIN
         -- Only the keys, because a whole row would fetch its value.
         WITH entries AS MATERIALIZED (
             SELECT x.kind, x.name, x.number, x.state, (x.reopened OR x.state = 'retrying' OR x.created_at >= v_since
-                OR CASE WHEN x.kind = 'signal' THEN x.position >= v_position ELSE queen._call_of(x) >= v_from END
+                OR CASE WHEN x.kind = 'signal' THEN x.position >= v_position ELSE queen._rewind_order(x) >= v_from END
                 OR x.kind = 'step' AND x.state = 'started' AND p_from_step IS NOT NULL
                 OR x.kind = 'signal' AND x.name = p_from_step COLLATE "C") IS TRUE AS is_forgotten
             FROM queen.job_journal x WHERE x.partition_id = p_partition_id AND x."offset" = p_offset AND x.kind <> 'rewind'

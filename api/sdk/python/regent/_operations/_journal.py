@@ -18,12 +18,12 @@ _NAME = re.compile(r"[^\x00-\x1f\x7f-\x9f\ud800-\udfff]{1,255}")
 
 @dataclass(frozen=True)
 class JournalEntry:
-    """A step, wait, signal or spawn of a job."""
+    """A step, wait, signal, spawn or patch of a job."""
 
     __module__ = "regent"
 
     kind: str
-    """One of step, sleep, signal, signal_wait, spawn and child_wait. Later releases may add others."""
+    """One of step, sleep, signal, signal_wait, spawn, child_wait and patch. Later releases may add others."""
     name: str
     number: int
     """Counts from 0 the waits for the same signal or children. It is 0 for the other kinds."""
@@ -32,7 +32,7 @@ class JournalEntry:
     created_at: datetime
     """When a step or signal was recorded, or when a wait or spawn began."""
     value: Any = None
-    """The result of a step or the value of a signal, as JSON."""
+    """The result of a step, the value of a signal or the answer of a patch, as JSON."""
     error: str | None = None
     """The latest error of a step, or for a child_wait that of the first child that has failed."""
     error_type: str | None = None

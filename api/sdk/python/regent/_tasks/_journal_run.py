@@ -45,7 +45,7 @@ Work = Generator[Request | Future[Any] | float, Any, T]
 
 Entry = dict[str, Any]
 
-_WAITS = ("sleep", "signal_wait", "child_wait")
+_WAITS = ("sleep", "signal_wait", "child_wait", "patch")
 _REPEATABLE = ("signal_wait", "child_wait")
 _SUBJECTS = {"signal_wait": "the wait for signal", "child_wait": "the wait for the children of"}
 _SEQUENTIAL = "a wait must be alone: finish one before the other begins, as in await astep(...); await asleep(...)"
@@ -81,6 +81,7 @@ class Run:
         self.task: asyncio.Task[Any] | None = None  # that of an async function
         self.has_executed = self._is_canceled = False
         self.has_overrun = False  # a step has ended after the job's timeout
+        self.patches: dict[str, bool] = {}  # the answers that the function has received
         self._limit, self._cancellation = job_limit.get(), current_cancellation.get(None)
         self.verdict: BaseException | None = None  # what a stopped run has ended with, until the worker takes it
         self._lock = threading.Lock()
@@ -203,8 +204,9 @@ class Run:
         role = "spawn" if kind == "step" and spawns else kind  # a generator's steps are part of its spawn
         with self._lock:
             key = Key(kind, name, self._uses[kind, name])
-            self._uses[kind, name] += 1
-            self._unplaced.append(key)
+            if kind != "patch":  # all calls for a patch share one entry, which takes no place of its own
+                self._uses[kind, name] += 1
+                self._unplaced.append(key)
             others = [other for each, other in self._calls.items() if each not in spawns]
             self._calls[ended] = key, role
             if kind in _WAITS:
@@ -287,7 +289,7 @@ class Run:
             if delay_ms := journal.get("postponeMs"):
                 self.stop(Suspended("the job waits for the children that a rewind has forgotten"), delay_ms / 1000)
             ended, retrying = (_by_key(journal.get(name) or ()) for name in ("entries", "retrying"))
-            self._errors = {key: entry["errors"] for key, entry in retrying.items()}
+            self._errors = {key: entry.get("errors", 0) for key, entry in retrying.items()}
             self._positions = {key: entry.get("call", 0) for key, entry in (ended | retrying).items()}
             self._entries = ended
 
@@ -298,13 +300,14 @@ class Run:
     def position(self, key: Key) -> int:
         """Return the place of a call in the order of the entries. The journal must be open.
 
-        A new call follows all that this run has made before it, whichever of them ends first.
+        A new call follows all that this run has made before it, whichever of them ends first. For a patch, it is
+        the place that the next call would get.
         """
         with self._lock:
             while self._unplaced:
                 position = self._positions.setdefault(self._unplaced.popleft(), self._counter + 1)
                 self._counter = max(self._counter, position)
-            return self._positions[key]
+            return self._counter + 1 if key.kind == "patch" else self._positions[key]
 
     def in_turn(self, work: Work[T]) -> Work[T]:
         """Do work after that which other calls have passed here before, unless the run is stopped by then."""

@@ -116,7 +116,7 @@ def step(
     """
     if run := find_run():
         run.require_free_loop("await astep")
-    with run.call("step", name) if run else _outside_job(name) as key:
+    with run.call("step", name) if run else outside_job("step", name) as key:
         call = _Step(run, key, function, transaction, result_type, retry_limit, timeout)
         if not run or run.drive(call.must_execute(run)):
             with call.running():
@@ -181,7 +181,7 @@ async def astep(
     manager. Canceling the call fails the attempt, so use timeout instead of asyncio.timeout around it.
     """
     run = find_run()
-    async with run.call_async("step", name) if run else _outside_job(name) as key:
+    async with run.call_async("step", name) if run else outside_job("step", name) as key:
         call = _Step(run, key, function, transaction, result_type, retry_limit, timeout)
         if not run or await run.drive_async(call.must_execute(run)):
             with call.running():
@@ -240,10 +240,10 @@ def _require_direct_call(subject: str) -> None:
         raise RuntimeError(_OUTSIDE % subject)
 
 
-def _outside_job(name: str) -> contextlib.nullcontext[Key]:
+def outside_job(kind: str, name: str) -> contextlib.nullcontext[Key]:
     check_name(name)
-    _require_direct_call(f"step {name!r}")
-    return contextlib.nullcontext(Key("step", name))
+    _require_direct_call(f"{kind} {name!r}")
+    return contextlib.nullcontext(Key(kind, name))
 
 
 class _Step:

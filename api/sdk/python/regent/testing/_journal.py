@@ -16,6 +16,7 @@ Key = tuple[str, str, int]
 
 _MAX_ENTRIES, _MAX_VALUE, _MAX_SIZE = 10_000, 1 << 20, 16 << 20
 _MAX_SKIPS = 1000
+_OPEN_STATES = ("waiting", "started", "retrying")
 _END_OF_TIME = datetime(2200, 1, 1, tzinfo=UTC)
 _MAX_DELAY = timedelta(days=365)
 
@@ -113,8 +114,8 @@ class Journal:
         self.awaits_forgotten = self._has_forgotten_work()
         return {
             "journalId": str(self._id),
-            "entries": [entry for entry in calls if entry["state"] not in ("waiting", "started", "retrying")],
-            "retrying": [entry for entry in calls if entry["state"] == "retrying"],
+            "entries": [entry for entry in calls if entry["state"] not in _OPEN_STATES],
+            "retrying": [entry for entry in calls if entry["state"] in _OPEN_STATES],
             "postponeMs": _MAX_DELAY // timedelta(milliseconds=1) if self.awaits_forgotten else 0,
         }
 
@@ -129,6 +130,16 @@ class Journal:
             self.add("step", name, state="retrying", **members)
             return {"retry": True} | ({} if limit is None else {"retryAfterMs": 0})
         return {"failure": self.add("step", name, state="failed", **members)[0]}
+
+    def patch(self, name: str, next_call: int) -> Entry:
+        """Record whether no step, wait or spawn follows those that a run has reached. See patches.sql."""
+        calls = {key: entry["call"] for key, entry in self.entries.items() if key[0] not in ("signal", "patch")}
+        later = {key for key, call in calls.items() if call >= next_call}
+        first_of_each = {call: key for key, call in reversed(calls.items())}
+        for call, key in first_of_each.items():
+            if key[0] == "spawn" and call < next_call:  # a replay skips its generator
+                later -= self.spawns[key[1]].before_end
+        return self.add("patch", name, call=next_call - 1, value=not later)[0]
 
     def wait(self, request: dict[str, Any]) -> tuple[dict[str, Any], bool]:
         """Return the response, and whether the job is postponed for a new wait."""
@@ -165,7 +176,8 @@ class Journal:
         written = list(itertools.dropwhile(lambda key: key[0] == "signal" or key[1] != from_step, self.entries))
         if from_step is not None and not written:
             return None
-        calls = {key: entry["call"] for key, entry in self.entries.items() if key[0] != "signal"}
+        # A patch lies between the call whose number it shares and the next one.
+        calls = {key: 2 * e["call"] + (key[0] == "patch") for key, e in self.entries.items() if key[0] != "signal"}
         first = min((call for key, call in calls.items() if key[1] == from_step), default=math.inf)
         later = [key for key, call in calls.items() if call >= first or self.entries[key]["state"] == "retrying"]
         received = [key for key, e in self.entries.items() if key[0] == "signal_wait" and e["state"] == "completed"]

@@ -46,6 +46,8 @@ class MemoryLink(Link):
         if action == "reopen":
             journal.mark((request["kind"], request["name"], request["number"]))
             return {}
+        if request["kind"] == "patch":
+            return {"entry": journal.patch(request["name"], request["call"])}
         is_own_task = request["kind"] == "child_wait" and journal.spawns[request["name"]].task == job._source.name
         if is_own_task and job._source._settings.definition["ordered"]:
             raise RegentError("a job cannot wait for children of its own ordered task", 400, "QN400")

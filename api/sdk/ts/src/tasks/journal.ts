@@ -12,7 +12,7 @@ import type { JournalCalls } from './journal-calls.js';
 
 /** Identifies a call. number counts the earlier waits of its run for the same kind and name. */
 export interface EntryKey {
-  kind: 'step' | 'spawn' | 'sleep' | 'signal_wait' | 'child_wait';
+  kind: 'step' | 'spawn' | 'sleep' | 'signal_wait' | 'child_wait' | 'patch';
   name: string;
   number: number;
 }

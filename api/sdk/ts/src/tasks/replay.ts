@@ -25,6 +25,7 @@ export class Replay {
   next(key: EntryKey): Place {
     const entry = this.ended.get(keyOf(key));
     const known = entry ?? this.retrying.get(keyOf(key));
+    if (key.kind === 'patch') return { call: this.counter + 1, entry }; // it only tells the journal how far the run has come
     if (!known) return { call: ++this.counter };
     const { call = 0, errors } = known;
     this.counter = Math.max(this.counter, call);

@@ -60,6 +60,8 @@ export class StepRun {
   /** The calls behind those promises, until they have ended. Unlike the promises, they also settle in a halted run. */
   private readonly running = new Set<Promise<unknown>>();
   private readonly calls = new CallsInProgress();
+  /** The entries of the patches that this run has recorded, by name. */
+  private readonly patches = new Map<string, JournalEntry>();
   private hasExecutedStep = false;
   /** The steps that are executing, or still were at the job's timeout. */
   private stepsAtTimeout = 0;
@@ -275,7 +277,7 @@ export class StepRun {
     this.throwIfStopped();
     const key = { kind, name, number: this.uses.get(keyOf({ kind, name })) ?? 0 };
     if (key.number > 0 && !kind.endsWith('_wait')) this.misuse(`the name ${quoted} is used for more than one ${kind}; in a loop, add a number to it`);
-    this.uses.set(keyOf({ kind, name }), key.number + 1);
+    if (kind !== 'patch') this.uses.set(keyOf({ kind, name }), key.number + 1); // all calls for a patch share one entry
     if (!isWait(key)) this.latestFailures = [];
     else if (this.phase === 'settling') this.refuseUnawaited(key);
     const call = this.calls.begin(key, (other) => this.misuse(`${describe(key)} cannot begin while ${describe(other.key)} is in progress, because `
@@ -305,7 +307,9 @@ export class StepRun {
 
   private async beginWait(key: EntryKey, call: number, limit: WaitLimit): Promise<JournalEntry> {
     this.throwIfStopped();
+    if (key.kind === 'patch' && this.patches.has(key.name)) return this.patches.get(key.name)!;
     const { entry, postponeMs = 0 } = await this.request((journal) => journal.wait(key, call, limit));
+    if (key.kind === 'patch') this.patches.set(key.name, entry);
     this.throwIfStopped();
     return entry.state === 'waiting' ? this.suspend(`the job waits for ${JSON.stringify(key.name)}`, postponeMs) : entry;
   }

@@ -65,6 +65,12 @@ export interface Steps {
   sleep(this: void, name: string, until: Duration | Time): Promise<void>;
   /** Postpones the job until it has a signal from TaskJob.sendSignal, and resolves to its value. It throws SignalTimeout after timeoutMs. */
   waitForSignal<V = unknown>(this: void, name: string, options?: StepWaitOptions): Promise<V>;
+  /**
+   * Resolves to whether the job takes the new branch of a function that has changed. It is false if the job had already passed this point
+   * when the call was deployed: its journal has a step, wait or spawn after the last one that this run has reached. The answer is recorded,
+   * so each further call with this name gets it, in every replay. Like a wait, the call must be alone. In a direct call of the task, it is true.
+   */
+  patched(this: void, name: string): Promise<boolean>;
 }
 
 /** The message that the handler of a task with the option steps receives. */
@@ -182,6 +188,10 @@ const METHODS = {
         if (state === 'timed_out') throw new SignalTimeout(`the signal ${JSON.stringify(name)} has not arrived in time`);
         return value ?? null;
       }));
+  },
+  patched(this: Holder, name: string): Promise<boolean> {
+    if (!this[DELIVERY]) return Promise.resolve(name).then(entryName).then(() => true);
+    return inRun(this, 'patched', async (run) => run.wait('patch', name, {}, ({ value }) => value === true));
   },
 };
 

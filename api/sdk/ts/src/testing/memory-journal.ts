@@ -81,9 +81,10 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
   open(step?: string): Promise<OpenJournalResponse> {
     this.marked = [];
     this.parent.removeExpiry();
-    const ended = [...this.entries.values()].filter(({ kind, state }) => kind !== 'signal' && state !== 'waiting' && state !== 'started');
+    const open = [...this.entries.values()].filter(({ state }) => state === 'waiting' || state === 'started');
+    const ended = [...this.entries.values()].filter((entry) => entry.kind !== 'signal' && !open.includes(entry));
     const entries = ended.filter(({ kind, name }) => step === undefined || (kind === 'step' && name === step));
-    return Promise.resolve({ journalId: this.id, entries: structuredClone(entries), retrying: structuredClone([...this.retrying.values()]) });
+    return Promise.resolve({ journalId: this.id, entries: structuredClone(entries), retrying: structuredClone([...this.retrying.values(), ...open]) });
   }
 
   record(name: string, call: number, result: { text: string } | StepError): Promise<RecordResultResponse> {
@@ -105,6 +106,7 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
 
   async wait(key: EntryKey, call: number, { timeoutMs, until }: WaitLimit): Promise<AwaitResponse> {
     await nextTurn(); // as in a worker, it outlasts a function that does not await it
+    if (key.kind === 'patch') return { entry: { ...this.add({ ...key, call: call - 1, state: 'completed' }, String(!this.hasLaterCall(call))) } };
     if (key.kind === 'child_wait' && this.spawns.get(key.name)!.task === this.parent.orderedTask()) {
       throw refuse(400, 'a job cannot wait for children of its own ordered task');
     }
@@ -174,7 +176,7 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
     const from = first ? written.findIndex(isChosen) : Infinity;
     const signals = new Set(written.filter(({ kind, name }, i) => kind === 'signal' && (i > from || name === fromStep)).map(({ name }) => name));
     const forgotten = entries.filter((entry) => this.marked.includes(entry)
-      || (entry.kind !== 'signal' && entry.call! >= (first?.call ?? Infinity))
+      || (entry.kind !== 'signal' && first !== undefined && rewindOrder(entry) >= rewindOrder(first))
       || (entry.kind.startsWith('signal') && entry.state === 'completed' && signals.has(entry.name)));
     return { kept: entries.filter((entry) => !forgotten.includes(entry)), forgotten };
   }
@@ -233,6 +235,13 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
     return [...places.keys()].sort((a, b) => places.get(a)! - places.get(b)!);
   }
 
+  /** Reports whether a step, wait or spawn follows those that a run has reached. See _has_passed in patches.sql. */
+  private hasLaterCall(nextCall: number): boolean {
+    const calls = [...this.entries.values(), ...this.retrying.values()].filter(({ kind }) => kind !== 'signal' && kind !== 'patch');
+    const reachedSpawns = calls.filter((entry) => entry.kind === 'spawn' && entry.call! < nextCall && calls.find(({ call }) => call === entry.call) === entry);
+    return calls.some((entry) => entry.call! >= nextCall && !reachedSpawns.some(({ name }) => this.spawns.get(name)!.beforeEnd?.has(entry)));
+  }
+
   /** Returns how a wait ends before its time. */
   private resultOf({ kind, name, until }: JournalEntry): Pick<JournalEntry, 'state' | 'value' | 'error'> | undefined {
     const isLate = (time?: string | null) => Date.parse(time ?? '') > Date.parse(until ?? '');
@@ -277,6 +286,11 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
 
 function keyOf({ kind, name, number }: Pick<JournalEntry, 'kind' | 'name' | 'number'>): string {
   return JSON.stringify([kind, name, number]);
+}
+
+/** Puts a patch between the call whose number it shares and the next one. */
+function rewindOrder({ kind, call = 0 }: JournalEntry): number {
+  return 2 * call + Number(kind === 'patch');
 }
 
 /** Returns the error with which the server would answer. */
