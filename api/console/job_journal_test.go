@@ -122,6 +122,15 @@ func TestJobPageShowsItsJournal(t *testing.T) {
 	require.NotContains(t, s.text(address), "Waits for")
 }
 
+func TestJournalShowsTheBranchOfAPatch(t *testing.T) {
+	s := newSite(t)
+	r, address := s.start("orders")
+	r.journal("record", object{"name": "charge", "call": 1})
+	r.journal("await", object{"kind": "patch", "name": "fraud", "call": 1})
+	r.journal("await", object{"kind": "patch", "name": "mail", "call": 2})
+	require.Regexp(t, `Patch fraud keeps the old branch .*Step charge .*Patch mail takes the new branch`, s.text(address))
+}
+
 func TestJournalShowsAStepThatIsBeingRetried(t *testing.T) {
 	s := newSite(t)
 	r, address := s.start("trips")

@@ -100,6 +100,16 @@ func TestJobJournalShowsHowWaitsHaveEnded(t *testing.T) {
 	})
 }
 
+func TestJobJournalShowsTheBranchOfAPatch(t *testing.T) {
+	eachBackend(t, func(s session) {
+		_, _, lease := s.startWithSteps()
+		s.post("journal/record", lease, object{"name": "charge", "call": 1})
+		s.post("journal/await", lease, object{"kind": "patch", "name": "fraud", "call": 1})
+		s.post("journal/await", lease, object{"kind": "patch", "name": "mail", "call": 2})
+		require.Regexp(s.t, `patch +fraud +completed +keeps the old branch\n.* charge .*\n.*patch +mail +completed +takes the new branch`, s.run(0, "job journal Q -o table"))
+	})
+}
+
 func TestJobSignal(t *testing.T) {
 	eachBackend(t, func(s session) {
 		t := s.t

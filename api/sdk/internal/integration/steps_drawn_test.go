@@ -195,6 +195,8 @@ func (j *drawnJob) calls(s statement) []op {
 		return []op{before, {Do: "transaction", Name: s.name, RetryLimit: s.retryLimit, Calls: []op{write(s.name), inside, j.effect(s)}}}
 	case "child":
 		return []op{before, spawn("plain", s.name, j.c.newJob("plain", j.effect(s)).name), resultOf(s.name)}
+	case "patch":
+		return []op{before, patched(s.name)}
 	case "sleep":
 		return []op{before, sleep(s.name).withMs(100)}
 	case "timeout":
@@ -274,6 +276,7 @@ func (j *drawnJob) check() {
 		job = j.end()
 		j.requirePlainRun(job, j.effectsSoFar()[len(earlier):])
 	}
+	require.NotContains(j.c, j.valuesOf("patch"), false, "the job has run no earlier version")
 	written := slices.DeleteFunc(j.effectsSoFar(), func(name string) bool { return !j.isTransaction(name) })
 	require.ElementsMatch(j.c, written, strings.Fields(j.effects()), "the commits")
 }

@@ -45,6 +45,7 @@ type op struct {
 	// RetryLimit is the option of a step.
 	RetryLimit *int `json:"retryLimit,omitempty"`
 	// Handler is what a "try" performs after a recorded failure in Calls. With Rethrow, that failure then continues.
+	// It is also the old branch of a patch.
 	Handler []op `json:"handler,omitempty"`
 	Rethrow bool `json:"rethrow,omitempty"`
 	// Ms is a duration, a timeout or the delay of an item.
@@ -160,7 +161,7 @@ func (r scriptRun) perform(ctx context.Context, calls []op) (value any, err erro
 		case err != nil:
 			value = nil
 			r.tell(scriptEvent{Do: c.Do, Name: c.Name, Error: kindOfError(err)})
-		case c.Name != "" && c.Do != "ask":
+		case c.Name != "" && c.Do != "ask" && c.Do != "patched":
 			r.tell(scriptEvent{Do: c.Do, Name: c.Name, Value: value})
 		}
 	}
@@ -199,6 +200,8 @@ func (r scriptRun) execute(ctx context.Context, c op) (any, error) {
 		return nil, fmt.Errorf("%w: %v", regent.ErrDead, c.Value)
 	case "try":
 		return r.try(ctx, c)
+	case "patched":
+		return r.branch(ctx, c)
 	case "lastAttempt":
 		return regent.LastAttempt(ctx), nil
 	case "ask":
@@ -238,6 +241,18 @@ func (r scriptRun) execute(ctx context.Context, c op) (any, error) {
 		return regent.WaitForSignal[any](ctx, c.Name, millis(c.Ms))
 	}
 	return r.executeForJobs(ctx, c)
+}
+
+func (r scriptRun) branch(ctx context.Context, c op) (any, error) {
+	isNew, err := regent.Patched(ctx, c.Name)
+	if err != nil {
+		return nil, err
+	}
+	r.tell(scriptEvent{Do: c.Do, Name: c.Name, Value: isNew})
+	if isNew {
+		return r.perform(ctx, c.Calls)
+	}
+	return r.perform(ctx, c.Handler)
 }
 
 func (r scriptRun) try(ctx context.Context, c op) (any, error) {

@@ -100,7 +100,7 @@ class Run:
                 value = None
                 await self.tell(do=call["do"], name=call.get("name"), error=kind_of(error))
             else:
-                if "name" in call and call["do"] != "ask":
+                if "name" in call and call["do"] not in ("ask", "patched"):
                     told = value.isoformat() if isinstance(value, datetime) else value
                     await self.tell(do=call["do"], name=call["name"], value=told)
         return value
@@ -136,6 +136,10 @@ class Run:
                 raise DeadLetter(value)
             case "try":
                 return await self.attempt(call)
+            case "patched":
+                is_new = await self.use(regent, "patched", name)
+                await self.tell(do="patched", name=name, value=is_new)
+                return await self.perform(calls if is_new else call.get("handler", []))
             case "lastAttempt":
                 return regent.current_job().last_attempt
             case "ask":

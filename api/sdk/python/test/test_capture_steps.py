@@ -2,6 +2,7 @@
 
 import asyncio
 import contextlib
+import json
 import time
 import unittest
 import uuid
@@ -12,6 +13,7 @@ from datetime import UTC, datetime
 from decimal import Decimal
 from enum import Enum
 from http import HTTPMethod, HTTPStatus
+from pathlib import Path
 from typing import Any
 from unittest import mock
 
@@ -27,9 +29,11 @@ from regent import (
     RegentError,
     SignalTimeout,
     StepFailed,
+    apatched,
     astep,
     current_job,
     job_canceled,
+    patched,
     sleep,
     step,
     step_key,
@@ -84,6 +88,10 @@ class OutsideAJob(unittest.TestCase):
             self.assertEqual(returning(value), value)
         self.assertEqual(returning({7: Decimal(1)}, result_type=dict[int, Decimal]), {7: Decimal(1)})
 
+    def test_a_patch_is_true(self) -> None:
+        self.assertEqual([patched("a"), asyncio.run(apatched("a"))], [True, True])
+        self.assertRaisesRegex(ValueError, "name must have", patched, "")
+
     def test_other_calls_point_to_capture(self) -> None:
         task = Regent(URL).task("child")(lambda number: number)
         calls: list[Callable[[], object]] = [
@@ -93,6 +101,35 @@ class OutsideAJob(unittest.TestCase):
         ]
         for call in calls:
             self.assertRaisesRegex(RuntimeError, "only in a job.*regent.testing.capture", call)
+
+
+class CapturedPatches(unittest.TestCase):
+    def test_cases(self) -> None:
+        path = Path(__file__).parents[2] / "internal/integration/testdata/patches.json"
+        for case in json.loads(path.read_text())["cases"]:
+            with self.subTest(case["name"]), Regent(URL) as regent, capture(regent) as jobs:
+                self.child = regent.task("child")(lambda number: number)
+                job = regent.task("versions", steps=True)(self.perform).enqueue(0)
+                for number, version in enumerate(case["versions"]):
+                    from_step, _, self.calls = version.partition(">")
+                    if number:
+                        job.redrive(from_step=from_step or None)
+                    self.assertRaisesRegex(DeadLetter, "the version has ended", jobs.run)
+                self.assertEqual(" ".join(self.answers), case["answers"])
+
+    def perform(self, _: int) -> None:
+        def items(name: str) -> Iterator[int]:
+            yield from step(f"in-{name}", lambda: list[int]())
+
+        self.answers: list[str] = []
+        for kind, _colon, name in (call.partition(":") for call in self.calls.split()):
+            if kind == "step":
+                step(name, lambda: None)
+            elif kind == "spawn":
+                self.child.spawn_many(name, items(name))
+            else:
+                self.answers.append(f"{name}={json.dumps(patched(name))}")
+        raise DeadLetter("the version has ended")
 
 
 class Captured(unittest.TestCase):

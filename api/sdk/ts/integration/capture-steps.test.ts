@@ -1,9 +1,10 @@
 // Steps, waits and children in unit tests. These need no server.
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
-  ChildFailed, ChildTimeout, Regent, SignalTimeout, StepFailed, Transaction, type Cancellation, type Failure, type StepContext, type StepMessage,
+  ChildFailed, ChildTimeout, DeadLetter, Regent, SignalTimeout, StepFailed, Transaction, type Cancellation, type Failure, type StepContext, type StepMessage,
 } from 'regent-client';
 import { capture, message } from 'regent-client/testing';
 import { states, toArray } from './support.js';
@@ -37,6 +38,41 @@ await test('outside a job a step simply runs, and other calls point to capture',
   given.step = () => Promise.resolve('mocked' as never);
   assert.deepEqual(await task(0, given), ['mocked', 'mocked']);
 });
+
+await test('outside a job a patch is true', async () => {
+  assert.equal(await message(1).patched('a'), true);
+  await assert.rejects(message(1).patched(''), /name must have/);
+});
+
+const patches = JSON.parse(readFileSync(new URL('../../../internal/integration/testdata/patches.json', import.meta.url), 'utf8')) as {
+  cases: { name: string; versions: string[]; answers: string }[];
+};
+for (const { name, versions, answers } of patches.cases) {
+  await test(`patches: ${name}`, async () => {
+    const regent = client();
+    let [calls, received] = [[] as string[], [] as string[]];
+    const child = regent.task('child', {}, (_: number) => {});
+    const task = regent.task('versions', STEPS, async (_: void, m) => {
+      async function* items(spawn: string) {
+        yield* await m.step(`in-${spawn}`, (): number[] => []);
+      }
+      for (const [kind, entry] of calls.map((call) => call.split(':'))) {
+        if (kind === 'step') await m.step(entry, () => {});
+        else if (kind === 'spawn') await child.spawnMany(m, entry, items(entry));
+        else received.push(`${entry}=${await m.patched(entry)}`);
+      }
+      throw new DeadLetter('the version has ended');
+    });
+    using _jobs = capture(regent);
+    const job = await task.enqueue();
+    for (const [i, [fromStep, text]] of versions.map((version) => version.split('> ')).entries()) {
+      [calls, received] = [text.split(' '), []];
+      if (i > 0) await job.redrive({ fromStep: fromStep || undefined });
+      await assert.rejects(job.wait(), /the version has ended/);
+    }
+    assert.equal(received.join(' '), answers);
+  });
+}
 
 await test('outside a job a step has its timeout', async () => {
   const hang = ({ signal }: StepContext) => sleep(HOUR_MS, undefined, { signal });

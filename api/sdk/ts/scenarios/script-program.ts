@@ -68,7 +68,7 @@ async function perform(run: Run, calls: Call[] = []): Promise<unknown> {
       continue;
     }
     const reported = value instanceof Date ? 'the value has not passed through JSON' : value;
-    if (call.name && call.do !== 'ask') await tell(run, { do: call.do, name: call.name, value: reported });
+    if (call.name && call.do !== 'ask' && call.do !== 'patched') await tell(run, { do: call.do, name: call.name, value: reported });
   }
   return value;
 }
@@ -83,6 +83,7 @@ async function execute(run: Run, call: Call): Promise<unknown> {
     case 'fail': throw new Error(value as string);
     case 'dead': throw new DeadLetter(value as string);
     case 'try': return attempt(run, call);
+    case 'patched': return branch(run, call);
     case 'lastAttempt': return message.lastAttempt ?? false;
     case 'ask': return perform(run, await tell(run, { do: 'ask', name }));
     case 'together': return void (await Promise.all(calls.map((each) => perform(run, [each]))));
@@ -101,6 +102,12 @@ async function execute(run: Run, call: Call): Promise<unknown> {
     case 'journal': return (await tasks[task].job(reference).journal()).map((entry) => `${entry.kind} ${entry.name} ${entry.state}`);
     default: return executeForChildren(run, call);
   }
+}
+
+async function branch(run: Run, { name = '', calls, handler }: Call): Promise<unknown> {
+  const isNew = await run.message.patched(name);
+  await tell(run, { do: 'patched', name, value: isNew });
+  return perform(run, isNew ? calls : handler);
 }
 
 async function attempt(run: Run, { calls, handler, rethrow }: Call): Promise<unknown> {

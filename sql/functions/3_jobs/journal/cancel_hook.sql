@@ -98,6 +98,13 @@ BEGIN
     RETURN (SELECT e FROM queen._entry(p_partition_id, p_offset, 'hook', 'on_cancel', 0) e);
 END $$;
 
+-- Reports whether another transaction may add to a journal. _is_locked would miss one while a patch waits for the lock.
+CREATE OR REPLACE FUNCTION queen._is_journal_in_use(p_partition_id uuid, p_offset bigint) RETURNS boolean
+LANGUAGE sql VOLATILE AS $$
+    SELECT CASE WHEN pg_try_advisory_lock(queen._journal_lock(p_partition_id, p_offset))
+        THEN NOT pg_advisory_unlock(queen._journal_lock(p_partition_id, p_offset)) ELSE true END
+$$;
+
 -- Adds that entry unless it exists. Above READ COMMITTED, it raises 40001 if the snapshot lacks an existing one.
 CREATE OR REPLACE FUNCTION queen._close_journal(p_partition_id uuid, p_offset bigint) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
@@ -138,7 +145,7 @@ BEGIN
         RETURN queen._follow_hook(k, j, r_entry);
     ELSIF r_entry.state IS NULL THEN
         k.due_at := CASE WHEN queen._close_canceled_job(k, j) THEN clock_timestamp() ELSE v_soon END;
-    ELSIF queen._is_locked(queen._journal_lock(k.partition_id, k."offset")) THEN
+    ELSIF queen._is_journal_in_use(k.partition_id, k."offset") THEN
         k.due_at := v_soon;
     ELSIF queen._cancel_children(r_all_spawns) THEN
         k.due_at := clock_timestamp();

@@ -38,6 +38,15 @@ class InDatabase(TestCase):
         self.assertRaisesRegex(RegentError, "409", job_of(result).send_signal, "late")
         self.assertEqual(notes(), ["a"])  # the transaction is still usable
 
+    def test_a_patch_is_false_only_for_a_job_that_has_passed_it(self) -> None:
+        old = tasks.pay.enqueue()
+        self.run_jobs()
+        with mock.patch.object(tasks, "IS_DEPLOYED", True):
+            new = tasks.pay.enqueue()
+            for result, answers in (old, [False, True]), (new, [True, True]):
+                job_of(result).send_signal("go")
+                self.assertEqual(self.finished(result).return_value, answers)
+
     def test_a_failed_child(self) -> None:
         result = tasks.summarize.enqueue("a")
         job_of(result).send_signal("number", 0)

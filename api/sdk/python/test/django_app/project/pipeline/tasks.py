@@ -60,6 +60,17 @@ def nap() -> str:
     return str(regent.wait_for_signal("never", timeout=HOUR))
 
 
+IS_DEPLOYED = False
+
+
+@task
+@options(steps=True)
+def pay() -> list[bool]:
+    answers = [regent.patched("before")] if IS_DEPLOYED else []
+    regent.wait_for_signal("go")
+    return [*answers, regent.patched("after")]
+
+
 @task(takes_context=True)
 @options(steps=True, retry_limit=1)
 def book(context: Any) -> list[Any]:
