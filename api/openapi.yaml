@@ -320,7 +320,7 @@ components:
     AwaitRequest:
       properties:
         call:
-          description: One more than the highest call among the entries that this run has reached. By default, the entry follows all others.
+          description: One more than the highest call among the entries that this run has reached. By default, the entry follows all others. A patch needs it, and leaves the number to the next call.
           format: int32
           minimum: 0
           type: integer
@@ -337,12 +337,13 @@ components:
             - sleep
             - signal_wait
             - child_wait
+            - patch
           type: string
         leaseId:
           description: The value from the popped message.
           type: string
         name:
-          description: The name of the sleep, signal or spawn.
+          description: The name of the sleep, signal, spawn or patch.
           examples:
             - approved
           type: string
@@ -3696,7 +3697,7 @@ components:
     JournalEntry:
       properties:
         call:
-          description: Orders the steps, waits and spawns as the job's function has called them. A signal has none.
+          description: Orders the steps, waits and spawns as the job's function has called them. A signal has none, and a patch has that of the call before it, if any.
           format: int32
           type: integer
         children:
@@ -3726,7 +3727,7 @@ components:
           format: int32
           type: integer
         kind:
-          description: One of step, sleep, signal, signal_wait, spawn and child_wait. Later releases may add others.
+          description: One of step, sleep, signal, signal_wait, spawn, child_wait and patch. Later releases may add others.
           examples:
             - step
           type: string
@@ -3752,7 +3753,7 @@ components:
           format: date-time
           type: string
         value:
-          description: The result of a step or the value of a signal. A completed child_wait has an object with the numbers completed and failed, and the task of the children.
+          description: The result of a step, the value of a signal or the answer of a patch. A completed child_wait has an object with the numbers completed and failed, and the task of the children.
       required:
         - kind
         - name
@@ -5520,7 +5521,7 @@ components:
           description: Whether the job has been canceled.
           type: boolean
         entries:
-          description: The steps, waits and spawns that have ended. It has no signals.
+          description: The steps, waits, spawns and patches that have ended. It has no signals.
           items:
             $ref: "#/components/schemas/JournalEntry"
           type: array
@@ -5535,7 +5536,7 @@ components:
           format: int64
           type: integer
         retrying:
-          description: The steps that have had an error, and will run again.
+          description: "The calls that the job will repeat: steps that have had an error, and waits and spawns that have not ended."
           items:
             $ref: "#/components/schemas/JournalEntry"
           type: array
@@ -21893,7 +21894,7 @@ paths:
       x-access-level: read-write
   /api/v1/journal/await:
     post:
-      description: It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. Returns 409 without the lease. The request is safe to retry.
+      description: It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. A patch completes at once. Its value is false if the job already had a step, wait or spawn from call on when it first asked, and otherwise true. Returns 409 without the lease. The request is safe to retry.
       operationId: await-entry
       requestBody:
         content:
@@ -22017,7 +22018,7 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: Wait for a time, a signal or children
+      summary: Wait for a time, a signal or children, or record a patch
       tags:
         - jobs
       x-access-level: read-write

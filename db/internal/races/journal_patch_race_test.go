@@ -12,7 +12,7 @@ const askPatch = `SELECT queen.log_await_entry_v1(h.id, h.at, h.lease, 'patch', 
 
 // The transaction of a step can outlast its lease. A patch before that step waits until it knows whether the step has committed.
 func TestPatchWaitsForTheTransactionOfAnEarlierRun(t *testing.T) {
-	for ending, answer := range map[string]string{enginetest.Commit: "false", "ROLLBACK": "true"} {
+	for ending, answer := range map[string]string{enginetest.Commit: "false", enginetest.RollBack: "true"} {
 		eachStepRace(t, func(r enginetest.Race, begin string, _ bool) {
 			r.Exec(`DELETE FROM queen.job_journal WHERE name = 'car'`)
 			r.A.Exec(t, begin)
@@ -20,6 +20,7 @@ func TestPatchWaitsForTheTransactionOfAnEarlierRun(t *testing.T) {
 			r.Wants(r.A, finishStep, "false")
 			r.Blocked(r.B, askPatch)
 			r.A.Exec(t, ending)
+			r.Done(r.B)
 			r.Got(r.B, answer)
 		})
 	}
@@ -41,6 +42,7 @@ func TestHookWaitsForAStepThatBlocksAPatch(t *testing.T) {
 	runChecks(r)
 	require.Zero(t, enginetest.Scalar[int](t, r.DB, hooks))
 	r.A.Exec(t, `ROLLBACK`)
+	r.Done(r.B)
 	r.Got(r.B, "false")
 	runChecks(r)
 	require.Equal(t, 1, enginetest.Scalar[int](t, r.DB, hooks))

@@ -81,9 +81,8 @@ END $$;
 -- A run learns the numbers of the waits and spawns that it will repeat.
 DO $$
 BEGIN
-    PERFORM pg_temp.is(
-        (SELECT concat_ws(' ', e ->> 'name', e ->> 'call') FROM json_array_elements(pg_temp.open(r.queue) -> 'retrying') e), r.entry, r.queue)
-    FROM (VALUES ('waiting', 'go 2'), ('spawning', 'parts 2'), ('committed', NULL), ('spawned', NULL)) r (queue, entry);
+    PERFORM pg_temp.is(concat_ws(' ', o #>> '{retrying,0,name}', o #>> '{retrying,0,call}'), r.entry, r.queue)
+    FROM (VALUES ('waiting', 'go 2'), ('spawning', 'parts 2'), ('committed', ''), ('spawned', '')) r (queue, entry), pg_temp.open(r.queue) o;
 END $$;
 
 -- Release 9 has stored no numbers.

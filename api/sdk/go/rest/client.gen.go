@@ -20,6 +20,7 @@ import (
 // Defines values for AwaitRequestKind.
 const (
 	AwaitRequestKindChildWait  AwaitRequestKind = "child_wait"
+	AwaitRequestKindPatch      AwaitRequestKind = "patch"
 	AwaitRequestKindSignalWait AwaitRequestKind = "signal_wait"
 	AwaitRequestKindSleep      AwaitRequestKind = "sleep"
 )
@@ -28,6 +29,8 @@ const (
 func (e AwaitRequestKind) Valid() bool {
 	switch e {
 	case AwaitRequestKindChildWait:
+		return true
+	case AwaitRequestKindPatch:
 		return true
 	case AwaitRequestKindSignalWait:
 		return true
@@ -1162,7 +1165,7 @@ type AckResult struct {
 
 // AwaitRequest defines model for AwaitRequest.
 type AwaitRequest struct {
-	// Call One more than the highest call among the entries that this run has reached. By default, the entry follows all others.
+	// Call One more than the highest call among the entries that this run has reached. By default, the entry follows all others. A patch needs it, and leaves the number to the next call.
 	Call *int32 `json:"call,omitempty"`
 
 	// ConsumerGroup Group that received the message.
@@ -1174,7 +1177,7 @@ type AwaitRequest struct {
 	// LeaseID The value from the popped message.
 	LeaseID string `json:"leaseId"`
 
-	// Name The name of the sleep, signal or spawn.
+	// Name The name of the sleep, signal, spawn or patch.
 	//
 	// Example: approved
 	Name string `json:"name"`
@@ -3352,7 +3355,7 @@ type JournalCall struct {
 
 // JournalEntry defines model for JournalEntry.
 type JournalEntry struct {
-	// Call Orders the steps, waits and spawns as the job's function has called them. A signal has none.
+	// Call Orders the steps, waits and spawns as the job's function has called them. A signal has none, and a patch has that of the call before it, if any.
 	Call     *int32       `json:"call,omitempty"`
 	Children *ChildCounts `json:"children,omitempty"`
 
@@ -3376,7 +3379,7 @@ type JournalEntry struct {
 	// Errors How often a step that is retrying or has failed has had an error.
 	Errors *int32 `json:"errors,omitempty"`
 
-	// Kind One of step, sleep, signal, signal_wait, spawn and child_wait. Later releases may add others.
+	// Kind One of step, sleep, signal, signal_wait, spawn, child_wait and patch. Later releases may add others.
 	//
 	// Example: step
 	Kind string `json:"kind"`
@@ -3398,7 +3401,7 @@ type JournalEntry struct {
 	// Until When a sleep ends, or a wait times out.
 	Until *time.Time `json:"until,omitempty"`
 
-	// Value The result of a step or the value of a signal. A completed child_wait has an object with the numbers completed and failed, and the task of the children.
+	// Value The result of a step, the value of a signal or the answer of a patch. A completed child_wait has an object with the numbers completed and failed, and the task of the children.
 	Value json.RawMessage `json:"value,omitempty"`
 }
 
@@ -4477,7 +4480,7 @@ type OpenJournalResponse struct {
 	// Canceled Whether the job has been canceled.
 	Canceled *bool `json:"canceled,omitempty"`
 
-	// Entries The steps, waits and spawns that have ended. It has no signals.
+	// Entries The steps, waits, spawns and patches that have ended. It has no signals.
 	Entries []JournalEntry `json:"entries"`
 
 	// JournalID A UUID that is unique to the job, and changes only in a redrive with fromStep. The key of a step is the UUID version 5 of its name in this namespace.
@@ -4489,7 +4492,7 @@ type OpenJournalResponse struct {
 	// PostponeMs Children that a rewind has forgotten have not ended, so postpone the job before its first call. It is delivered earlier when they end.
 	PostponeMs *int64 `json:"postponeMs,omitempty"`
 
-	// Retrying The steps that have had an error, and will run again.
+	// Retrying The calls that the job will repeat: steps that have had an error, and waits and spawns that have not ended.
 	Retrying *[]JournalEntry `json:"retrying,omitempty"`
 }
 
@@ -11564,18 +11567,18 @@ type ClientInterface interface {
 	// Corresponds with POST /api/v1/jobs/{reference}/signals (the `SignalJob` operationId).
 	SignalJob(ctx context.Context, reference string, body SignalJobJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// AwaitEntryWithBody Wait for a time, a signal or children
+	// AwaitEntryWithBody Wait for a time, a signal or children, or record a patch
 	//
-	// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. Returns 409 without the lease. The request is safe to retry.
+	// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. A patch completes at once. Its value is false if the job already had a step, wait or spawn from call on when it first asked, and otherwise true. Returns 409 without the lease. The request is safe to retry.
 	//
 	// Takes any type of body and a specified content type.
 	//
 	// Corresponds with POST /api/v1/journal/await (the `AwaitEntry` operationId).
 	AwaitEntryWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// AwaitEntry Wait for a time, a signal or children
+	// AwaitEntry Wait for a time, a signal or children, or record a patch
 	//
-	// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. Returns 409 without the lease. The request is safe to retry.
+	// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. A patch completes at once. Its value is false if the job already had a step, wait or spawn from call on when it first asked, and otherwise true. Returns 409 without the lease. The request is safe to retry.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -14306,9 +14309,9 @@ func (c *Client) SignalJob(ctx context.Context, reference string, body SignalJob
 	return c.Client.Do(req)
 }
 
-// AwaitEntryWithBody Wait for a time, a signal or children
+// AwaitEntryWithBody Wait for a time, a signal or children, or record a patch
 //
-// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. Returns 409 without the lease. The request is safe to retry.
+// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. A patch completes at once. Its value is false if the job already had a step, wait or spawn from call on when it first asked, and otherwise true. Returns 409 without the lease. The request is safe to retry.
 //
 // Takes any type of body and a specified content type.
 //
@@ -14325,9 +14328,9 @@ func (c *Client) AwaitEntryWithBody(ctx context.Context, contentType string, bod
 	return c.Client.Do(req)
 }
 
-// AwaitEntry Wait for a time, a signal or children
+// AwaitEntry Wait for a time, a signal or children, or record a patch
 //
-// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. Returns 409 without the lease. The request is safe to retry.
+// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. A patch completes at once. Its value is false if the job already had a step, wait or spawn from call on when it first asked, and otherwise true. Returns 409 without the lease. The request is safe to retry.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -28459,18 +28462,18 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with POST /api/v1/jobs/{reference}/signals (the `SignalJob` operationId).
 	SignalJobWithResponse(ctx context.Context, reference string, body SignalJobJSONRequestBody, reqEditors ...RequestEditorFn) (*SignalJobReply, error)
 
-	// AwaitEntryWithBodyWithResponse Wait for a time, a signal or children
+	// AwaitEntryWithBodyWithResponse Wait for a time, a signal or children, or record a patch
 	//
-	// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. Returns 409 without the lease. The request is safe to retry.
+	// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. A patch completes at once. Its value is false if the job already had a step, wait or spawn from call on when it first asked, and otherwise true. Returns 409 without the lease. The request is safe to retry.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with POST /api/v1/journal/await (the `AwaitEntry` operationId).
 	AwaitEntryWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*AwaitEntryReply, error)
 
-	// AwaitEntryWithResponse Wait for a time, a signal or children
+	// AwaitEntryWithResponse Wait for a time, a signal or children, or record a patch
 	//
-	// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. Returns 409 without the lease. The request is safe to retry.
+	// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. A patch completes at once. Its value is false if the job already had a step, wait or spawn from call on when it first asked, and otherwise true. Returns 409 without the lease. The request is safe to retry.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -49374,9 +49377,9 @@ func (c *ClientWithResponses) SignalJobWithResponse(ctx context.Context, referen
 	return ParseSignalJobReply(rsp)
 }
 
-// AwaitEntryWithBodyWithResponse Wait for a time, a signal or children
+// AwaitEntryWithBodyWithResponse Wait for a time, a signal or children, or record a patch
 //
-// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. Returns 409 without the lease. The request is safe to retry.
+// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. A patch completes at once. Its value is false if the job already had a step, wait or spawn from call on when it first asked, and otherwise true. Returns 409 without the lease. The request is safe to retry.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -49389,9 +49392,9 @@ func (c *ClientWithResponses) AwaitEntryWithBodyWithResponse(ctx context.Context
 	return ParseAwaitEntryReply(rsp)
 }
 
-// AwaitEntryWithResponse Wait for a time, a signal or children
+// AwaitEntryWithResponse Wait for a time, a signal or children, or record a patch
 //
-// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. Returns 409 without the lease. The request is safe to retry.
+// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. A patch completes at once. Its value is false if the job already had a step, wait or spawn from call on when it first asked, and otherwise true. Returns 409 without the lease. The request is safe to retry.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //

@@ -797,9 +797,9 @@ export const signalJob = <ThrowOnError extends boolean = false>(options: Options
 });
 
 /**
- * Wait for a time, a signal or children
+ * Wait for a time, a signal or children, or record a patch
  *
- * It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. Returns 409 without the lease. The request is safe to retry.
+ * It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. A patch completes at once. Its value is false if the job already had a step, wait or spawn from call on when it first asked, and otherwise true. Returns 409 without the lease. The request is safe to retry.
  */
 export const awaitEntry = <ThrowOnError extends boolean = false>(options: Options<AwaitEntryData, ThrowOnError>): RequestResult<AwaitEntryResponses, AwaitEntryErrors, ThrowOnError> => (options.client ?? client).post<AwaitEntryResponses, AwaitEntryErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],

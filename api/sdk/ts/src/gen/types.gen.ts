@@ -219,20 +219,20 @@ export type AckResult = {
 
 export type AwaitRequest = {
     /**
-     * One more than the highest call among the entries that this run has reached. By default, the entry follows all others.
+     * One more than the highest call among the entries that this run has reached. By default, the entry follows all others. A patch needs it, and leaves the number to the next call.
      */
     call?: number;
     /**
      * Group that received the message.
      */
     consumerGroup?: string | null;
-    kind: 'sleep' | 'signal_wait' | 'child_wait';
+    kind: 'sleep' | 'signal_wait' | 'child_wait' | 'patch';
     /**
      * The value from the popped message.
      */
     leaseId: string;
     /**
-     * The name of the sleep, signal or spawn.
+     * The name of the sleep, signal, spawn or patch.
      */
     name: string;
     /**
@@ -2470,7 +2470,7 @@ export type JournalCall = {
 
 export type JournalEntry = {
     /**
-     * Orders the steps, waits and spawns as the job's function has called them. A signal has none.
+     * Orders the steps, waits and spawns as the job's function has called them. A signal has none, and a patch has that of the call before it, if any.
      */
     call?: number;
     /**
@@ -2502,7 +2502,7 @@ export type JournalEntry = {
      */
     errors?: number;
     /**
-     * One of step, sleep, signal, signal_wait, spawn and child_wait. Later releases may add others.
+     * One of step, sleep, signal, signal_wait, spawn, child_wait and patch. Later releases may add others.
      */
     kind: string;
     name: string;
@@ -2523,7 +2523,7 @@ export type JournalEntry = {
      */
     until?: string;
     /**
-     * The result of a step or the value of a signal. A completed child_wait has an object with the numbers completed and failed, and the task of the children.
+     * The result of a step, the value of a signal or the answer of a patch. A completed child_wait has an object with the numbers completed and failed, and the task of the children.
      */
     value?: unknown;
 };
@@ -3597,7 +3597,7 @@ export type OpenJournalResponse = {
      */
     canceled?: boolean;
     /**
-     * The steps, waits and spawns that have ended. It has no signals.
+     * The steps, waits, spawns and patches that have ended. It has no signals.
      */
     entries: Array<JournalEntry>;
     /**
@@ -3613,7 +3613,7 @@ export type OpenJournalResponse = {
      */
     postponeMs?: number;
     /**
-     * The steps that have had an error, and will run again.
+     * The calls that the job will repeat: steps that have had an error, and waits and spawns that have not ended.
      */
     retrying?: Array<JournalEntry>;
 };
