@@ -19,7 +19,7 @@ class AwaitRequest:
     Attributes:
         kind (AwaitRequestKind):
         lease_id (str): The value from the popped message.
-        name (str): The name of the sleep, signal or spawn.
+        name (str): The name of the sleep, signal, spawn or patch.
         offset (int): The value from the popped message.
         partition_id (str): The value from the popped message.
         consumer_group (None | str | Unset): Group that received the message.
@@ -28,7 +28,7 @@ class AwaitRequest:
             begins the wait counts.
         until (datetime.datetime | None | Unset): Instead of timeoutMs.
         call (int | Unset): One more than the highest call among the entries that this run has reached. By default, the
-            entry follows all others.
+            entry follows all others. A patch needs it, and leaves the number to the next call.
     """
 
     kind: AwaitRequestKind

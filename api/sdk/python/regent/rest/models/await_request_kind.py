@@ -3,6 +3,7 @@ from enum import StrEnum
 
 class AwaitRequestKind(StrEnum):
     CHILD_WAIT = "child_wait"
+    PATCH = "patch"
     SIGNAL_WAIT = "signal_wait"
     SLEEP = "sleep"
 

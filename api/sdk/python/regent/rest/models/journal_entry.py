@@ -21,7 +21,7 @@ class JournalEntry:
     """
     Attributes:
         created_at (datetime.datetime): When a step or signal was recorded, or when a wait or spawn began.
-        kind (str): One of step, sleep, signal, signal_wait, spawn and child_wait. Later releases may add others.
+        kind (str): One of step, sleep, signal, signal_wait, spawn, child_wait and patch. Later releases may add others.
         name (str):
         number (int): Counts from 0 the waits for the same signal or children. It is 0 for the other kinds.
         state (str): One of completed, retrying and failed (a step), waiting, timed_out (a wait) and started (a spawn
@@ -32,11 +32,12 @@ class JournalEntry:
         ended_at (datetime.datetime | Unset): When the end of a wait or spawn was recorded.
         error (str | Unset): The latest error of a step, or for a child_wait that of the first child that has failed.
         until (datetime.datetime | Unset): When a sleep ends, or a wait times out.
-        value (Any | Unset): The result of a step or the value of a signal. A completed child_wait has an object with
-            the numbers completed and failed, and the task of the children.
+        value (Any | Unset): The result of a step, the value of a signal or the answer of a patch. A completed
+            child_wait has an object with the numbers completed and failed, and the task of the children.
         error_type (str | Unset): The name of the type of a step's error.
         errors (int | Unset): How often a step that is retrying or has failed has had an error.
-        call (int | Unset): Orders the steps, waits and spawns as the job's function has called them. A signal has none.
+        call (int | Unset): Orders the steps, waits and spawns as the job's function has called them. A signal has none,
+            and a patch has that of the call before it, if any.
         outputs (list[Any] | Unset): Only for a worker, and only if a child_wait has few and small outputs: those of all
             its children, in order.
     """

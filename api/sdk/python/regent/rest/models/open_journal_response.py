@@ -19,14 +19,15 @@ T = TypeVar("T", bound="OpenJournalResponse")
 class OpenJournalResponse:
     """
     Attributes:
-        entries (list[JournalEntry]): The steps, waits and spawns that have ended. It has no signals.
+        entries (list[JournalEntry]): The steps, waits, spawns and patches that have ended. It has no signals.
         journal_id (str): A UUID that is unique to the job, and changes only in a redrive with fromStep. The key of a
             step is the UUID version 5 of its name in this namespace.
         canceled (bool | Unset): Whether the job has been canceled.
         last_attempt (bool | Unset): The job has no retry left. It replaces the value from the popped message.
         postpone_ms (int | Unset): Children that a rewind has forgotten have not ended, so postpone the job before its
             first call. It is delivered earlier when they end.
-        retrying (list[JournalEntry] | Unset): The steps that have had an error, and will run again.
+        retrying (list[JournalEntry] | Unset): The calls that the job will repeat: steps that have had an error, and
+            waits and spawns that have not ended.
     """
 
     entries: list[JournalEntry]

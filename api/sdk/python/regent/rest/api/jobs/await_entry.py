@@ -105,10 +105,12 @@ def sync_detailed(
     client: AuthenticatedClient,
     body: AwaitRequest,
 ) -> Response[AwaitResponse | Error]:
-    """Wait for a time, a signal or children
+    """Wait for a time, a signal or children, or record a patch
 
      It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs
-    as its delay. Returns 409 without the lease. The request is safe to retry.
+    as its delay. A patch completes at once. Its value is false if the job already had a step, wait or
+    spawn from call on when it first asked, and otherwise true. Returns 409 without the lease. The
+    request is safe to retry.
 
     Args:
         body (AwaitRequest):
@@ -137,10 +139,12 @@ def sync(
     client: AuthenticatedClient,
     body: AwaitRequest,
 ) -> AwaitResponse | Error | None:
-    """Wait for a time, a signal or children
+    """Wait for a time, a signal or children, or record a patch
 
      It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs
-    as its delay. Returns 409 without the lease. The request is safe to retry.
+    as its delay. A patch completes at once. Its value is false if the job already had a step, wait or
+    spawn from call on when it first asked, and otherwise true. Returns 409 without the lease. The
+    request is safe to retry.
 
     Args:
         body (AwaitRequest):
@@ -164,10 +168,12 @@ async def asyncio_detailed(
     client: AuthenticatedClient,
     body: AwaitRequest,
 ) -> Response[AwaitResponse | Error]:
-    """Wait for a time, a signal or children
+    """Wait for a time, a signal or children, or record a patch
 
      It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs
-    as its delay. Returns 409 without the lease. The request is safe to retry.
+    as its delay. A patch completes at once. Its value is false if the job already had a step, wait or
+    spawn from call on when it first asked, and otherwise true. Returns 409 without the lease. The
+    request is safe to retry.
 
     Args:
         body (AwaitRequest):
@@ -194,10 +200,12 @@ async def asyncio(
     client: AuthenticatedClient,
     body: AwaitRequest,
 ) -> AwaitResponse | Error | None:
-    """Wait for a time, a signal or children
+    """Wait for a time, a signal or children, or record a patch
 
      It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs
-    as its delay. Returns 409 without the lease. The request is safe to retry.
+    as its delay. A patch completes at once. Its value is false if the job already had a step, wait or
+    spawn from call on when it first asked, and otherwise true. Returns 409 without the lease. The
+    request is safe to retry.
 
     Args:
         body (AwaitRequest):
