@@ -13,15 +13,17 @@ const askPatch = `SELECT queen.log_await_entry_v1(h.id, h.at, h.lease, 'patch', 
 // The transaction of a step can outlast its lease. A patch before that step waits until it knows whether the step has committed.
 func TestPatchWaitsForTheTransactionOfAnEarlierRun(t *testing.T) {
 	for ending, answer := range map[string]string{enginetest.Commit: "false", enginetest.RollBack: "true"} {
-		eachStepRace(t, func(r enginetest.Race, begin string, _ bool) {
-			r.Exec(`DELETE FROM queen.job_journal WHERE name = 'car'`)
-			r.A.Exec(t, begin)
-			r.Wants(r.A, beginStep, "true")
-			r.Wants(r.A, finishStep, "false")
-			r.Blocked(r.B, askPatch)
-			r.A.Exec(t, ending)
-			r.Done(r.B)
-			r.Got(r.B, answer)
+		t.Run(ending, func(t *testing.T) {
+			eachStepRace(t, func(r enginetest.Race, begin string, _ bool) {
+				r.Exec(`DELETE FROM queen.job_journal WHERE name = 'car'`)
+				r.A.Exec(t, begin)
+				r.Wants(r.A, beginStep, "true")
+				r.Wants(r.A, finishStep, "false")
+				r.Blocked(r.B, askPatch)
+				r.A.Exec(t, ending)
+				r.Done(r.B)
+				r.Got(r.B, answer)
+			})
 		})
 	}
 }

@@ -93,7 +93,8 @@ BEGIN
     PERFORM pg_temp.step('stored', 'reserve'), queen.signal_job_v1(v_ref, 'x'), pg_temp.step('stored', 'charge'), queen.signal_job_v1(v_ref, 'y');
     UPDATE queen.job_journal e SET call_number = NULL FROM held h WHERE h.queue = 'stored' AND e.partition_id = h.partition_id;
     ASSERT NOT pg_temp.patched('stored', 'fraud', 1) AND pg_temp.patched('stored', 'mail', 3);
-    PERFORM pg_temp.step('stored', 'ship'), pg_temp.is(pg_temp.journal(v_ref), 'reserve fraud !x charge mail !y ship', 'list');
+    PERFORM pg_temp.step('stored', 'ship');
+    PERFORM pg_temp.is(pg_temp.journal(v_ref), 'reserve fraud !x charge mail !y ship', 'list');
 END $$;
 
 -- A refused call stores nothing.

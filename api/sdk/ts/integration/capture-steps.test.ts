@@ -51,7 +51,7 @@ for (const { name, versions, answers } of patches.cases) {
   await test(`patches: ${name}`, async () => {
     const regent = client();
     let [calls, received] = [[] as string[], [] as string[]];
-    const child = regent.task('child', {}, (_: number) => {});
+    const child = regent.task('child', {}, (n: number) => n);
     const task = regent.task('versions', STEPS, async (_: void, m) => {
       async function* items(spawn: string) {
         yield* await m.step(`in-${spawn}`, (): number[] => []);
@@ -63,12 +63,12 @@ for (const { name, versions, answers } of patches.cases) {
       }
       throw new DeadLetter('the version has ended');
     });
-    using _jobs = capture(regent);
+    using jobs = capture(regent);
     const job = await task.enqueue();
     for (const [i, [fromStep, text]] of versions.map((version) => version.split('> ')).entries()) {
       [calls, received] = [text.split(' '), []];
       if (i > 0) await job.redrive({ fromStep: fromStep || undefined });
-      await assert.rejects(job.wait(), /the version has ended/);
+      await assert.rejects(jobs.run(), /the version has ended/);
     }
     assert.equal(received.join(' '), answers);
   });
