@@ -24,7 +24,7 @@ BEGIN
         SELECT * FROM (VALUES
             ('nothing', true, 'SELECT 1'),
             ('signal', true, 'SELECT queen.signal_job_v1($1, ''go'')'),
-            ('patch', true, 'SELECT pg_temp.patched($2, ''other'', 1)'),
+            ('patch', true, 'SELECT pg_temp.patched($2, ''other'', 2)'),
             ('step', false, 'SELECT pg_temp.step($2, ''charge'')'),
             ('retrying', false, 'SELECT pg_temp.fail_step($2, ''charge'', p_may_retry => true)'),
             ('failed', false, 'SELECT pg_temp.fail_step($2, ''charge'')'),
