@@ -112,12 +112,12 @@ DECLARE
     v_moved_to uuid[];
 BEGIN
     IF cardinality(p_ids) = 1 AND r_pop.unordered AND r_pop.conflates IS FALSE AND r_pop.separate_leases AND r_pop.unordered_batch = 1
-       AND queen._is_plain(r_pop) AND NOT queen._has_priorities(r_pop.queue_id) THEN
-        v_slices := queen._claim_arrivals(r_pop);
+       AND r_pop.has_controls IS NOT TRUE AND NOT queen._has_priorities(r_pop.queue_id) THEN
+        v_slices := CASE WHEN queen._is_plain(r_pop) THEN queen._claim_arrivals(r_pop) END;
         IF v_slices IS NOT NULL THEN
             RETURN v_slices;
         END IF;
-        v_wanted := r_pop.max_partitions;
+        v_wanted := r_pop.max_partitions; -- nothing else is ready, so it will probably take them at once
     END IF;
     v_place := array_position(p_ids, r_pop.queue_id);
     v_moved_to := queen._move_for_pop(r_pop.queue_id, v_wanted);
