@@ -51,7 +51,8 @@ RETURNS TABLE (partition_id uuid, at bigint)
 LANGUAGE sql STABLE AS $$
     SELECT k.partition_id, k."offset"
     FROM (
-        SELECT * FROM queen.job_ids x WHERE p_scope = 0 AND x.hash = p_hash
+        -- The order makes the choice among the jobs of several keys independent of the plan.
+        (SELECT * FROM queen.job_ids x WHERE p_scope = 0 AND x.hash = p_hash ORDER BY x.scope)
         UNION ALL
         SELECT * FROM queen.job_ids x WHERE p_scope <> 0 AND x.hash = p_hash AND x.scope = ANY (ARRAY[p_scope, 0, 3000, 6000])
         OFFSET 0
