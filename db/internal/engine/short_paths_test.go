@@ -30,6 +30,9 @@ ALTER TABLE queen.ended_attempts DROP CONSTRAINT ended_attempts_pkey; -- its col
 -- One statement gives its partitions the same time. A pop must not order them by the positions of their rows.
 DROP INDEX queen.log_partitions_scan_idx;
 CREATE INDEX log_partitions_scan_idx ON queen.log_partitions (queue_id, last_write_at, last_stamp, id);
+-- The same holds for the leases that expire together.
+DROP INDEX queen.log_open_messages_due_idx;
+CREATE INDEX log_open_messages_due_idx ON queen.log_open_messages (partition_id, consumer_group, due_at, "offset") WHERE attempts >= 0;
 CREATE FUNCTION queen.clock_timestamp() RETURNS timestamptz STABLE RETURN current_setting('test.now')::timestamptz;
 CREATE FUNCTION queen.statement_timestamp() RETURNS timestamptz STABLE RETURN queen.clock_timestamp();
 CREATE FUNCTION queen.now() RETURNS timestamptz STABLE RETURN queen.clock_timestamp();
