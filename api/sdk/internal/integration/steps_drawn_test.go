@@ -153,7 +153,7 @@ func (j *drawnJob) at(point string) op {
 		case "failure":
 			return []op{fail("it has failed once")}
 		case "redrive":
-			return []op{dead("it needs a redrive")}
+			return []op{dead(needsRedrive)}
 		case "cancellation":
 			j.cancel()
 		case "stop":
@@ -254,8 +254,13 @@ func (j *drawnJob) checkHook() {
 func (j *drawnJob) check() {
 	job := j.end()
 	if j.event == "redrive" && job.State == "dead_letter" {
+		hadHappened := j.hasHappened.Load()
 		j.redrive()
 		job = j.end()
+		if !hadHappened && job.State == "dead_letter" && *job.LastError == needsRedrive { // the first redrive was for a flaky step
+			j.redrive()
+			job = j.end()
+		}
 	}
 	if job.State == "canceled" {
 		require.EqualValues(j.c, 1, j.hooks.Load(), "the hook runs before the job is canceled")
@@ -280,6 +285,9 @@ func (j *drawnJob) check() {
 	written := slices.DeleteFunc(j.effectsSoFar(), func(name string) bool { return !j.isTransaction(name) })
 	require.ElementsMatch(j.c, written, strings.Fields(j.effects()), "the commits")
 }
+
+// needsRedrive is the error of the event redrive.
+const needsRedrive = "it needs a redrive"
 
 // refusedWait matches the error for a handler that waits while a branch is still running, because another has failed.
 var refusedWait = regexp.MustCompile(`is in progress`)
