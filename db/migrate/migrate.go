@@ -168,9 +168,9 @@ func (s *session) apply(ctx context.Context, log *slog.Logger, src source, want 
 		return s.dropLeftovers(ctx, log)
 	case errors.Is(err, ErrAhead), errors.Is(err, ErrNoHistory), have.extension:
 		return err
-	case len(have.applied) == 0 && connect.ForeignEncoding(s.conn.PgConn()) != "":
-		return fmt.Errorf("%w but %s: use a database created with ENCODING 'UTF8', or add client_encoding=UTF8 to "+
-			"every connection string that Regent uses", ErrEncoding, connect.ForeignEncoding(s.conn.PgConn()))
+	}
+	if err := s.refuseEncoding(have); err != nil {
+		return err
 	}
 	if err := s.refuseOldServers(ctx, want); err != nil {
 		return err
@@ -199,4 +199,14 @@ func (s *session) apply(ctx context.Context, log *slog.Logger, src source, want 
 		return err
 	}
 	return s.dropLeftovers(ctx, log)
+}
+
+// refuseEncoding returns ErrEncoding for a new installation in a session whose encoding is not UTF8.
+func (s *session) refuseEncoding(have state) error {
+	encoding := connect.ForeignEncoding(s.conn.PgConn())
+	if len(have.applied) > 0 || encoding == "" {
+		return nil
+	}
+	return fmt.Errorf("%w but %s: use a database created with ENCODING 'UTF8', or add client_encoding=UTF8 to "+
+		"every connection string that Regent uses", ErrEncoding, encoding)
 }

@@ -45,6 +45,9 @@ type Status struct {
 	Compatible bool `json:"compatible,omitempty"`
 	// State is "current", "behind" or "ahead".
 	State string `json:"state"`
+	// Blockers say what would stop an upgrade now, and Risks what might delay or stop it. Only Preview fills them.
+	Blockers []string `json:"blockers,omitempty"`
+	Risks    []string `json:"risks,omitempty"`
 }
 
 // state is the schema state recorded in a database.

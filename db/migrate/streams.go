@@ -31,9 +31,8 @@ func (have state) lostStreams(want target) bool {
 	return found && have.version >= m.version && !have.streams
 }
 
-// prepareStreams runs before the migrations. It fails if schema queen_streams cannot be created, and creates lost
-// stream tables again.
-func (s *session) prepareStreams(ctx context.Context, log *slog.Logger, have state, want target) error {
+// refuseStreamsSchema returns ErrStreamsSchema if schema queen_streams is needed and cannot be created.
+func (s *session) refuseStreamsSchema(ctx context.Context, have state, want target) error {
 	_, found := want.streamsMigration()
 	if !found || have.streams {
 		return nil
@@ -48,8 +47,15 @@ func (s *session) prepareStreams(ctx context.Context, log *slog.Logger, have sta
 		return fmt.Errorf("look for schema queen_streams: %w", err)
 	case !allowed:
 		return fmt.Errorf("%w: have an administrator run CREATE SCHEMA queen_streams AUTHORIZATION %s", ErrStreamsSchema, role)
-	case !have.lostStreams(want):
-		return nil
+	}
+	return nil
+}
+
+// prepareStreams runs before the migrations. It fails if schema queen_streams cannot be created, and creates lost
+// stream tables again.
+func (s *session) prepareStreams(ctx context.Context, log *slog.Logger, have state, want target) error {
+	if err := s.refuseStreamsSchema(ctx, have, want); err != nil || !have.lostStreams(want) {
+		return err
 	}
 	log.WarnContext(ctx, "the tables of schema queen_streams are missing; creating them without any stream state")
 	var script strings.Builder // one transaction, so that an interruption cannot leave the tables without an index

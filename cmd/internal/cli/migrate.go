@@ -1,12 +1,14 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"log/slog"
 	"regexp"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -109,13 +111,20 @@ func newMigrateStatusCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "status",
 		Short: "Compare the database with this version; changes nothing",
-		Args:  cobra.NoArgs,
+		Long: `Status compares the database with this version, and changes nothing.
+
+It ends with the pending migrations and with what stands in their way. A blocker
+would stop the upgrade now, such as a missing privilege, a server that is too
+old, or a view of yours on a function that the upgrade removes. A risk might
+delay or stop it, such as a long transaction. Connect as you will for the
+upgrade. The JSON also lists every applied migration.`,
+		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			url, err := target.ResolveDatabase(cmd, dsn)
 			if err != nil {
 				return err
 			}
-			st, err := migrate.Report(cmd.Context(), url)
+			st, err := migrate.Preview(cmd.Context(), url)
 			if err != nil {
 				return daemon.MigrationError(err)
 			}
@@ -135,13 +144,39 @@ func statusTable(st migrate.Status) term.Table {
 	if st.Extension {
 		t.Rows = append(t.Rows, []string{"owner", "extension regent, upgraded by ALTER EXTENSION regent UPDATE"})
 	}
-	for _, m := range st.Applied {
-		t.Rows = append(t.Rows, []string{"migration " + strconv.FormatInt(m.Version, 10), "applied " + m.AppliedAt.Format("2006-01-02 15:04:05")})
+	t.Rows = append(t.Rows, []string{"functions", functionsState(st)})
+	if len(st.Applied) > 0 {
+		last := st.Applied[len(st.Applied)-1]
+		t.Rows = append(t.Rows, []string{"last migration", fmt.Sprintf("%d, applied %s", last.Version, last.AppliedAt.Format(time.DateTime))})
 	}
-	for _, v := range st.Pending {
-		t.Rows = append(t.Rows, []string{"migration " + strconv.FormatInt(v, 10), "pending"})
+	t.Rows = append(t.Rows, []string{"pending migrations", versionRanges(st.Pending)})
+	if st.State == "behind" && len(st.Blockers) == 0 {
+		t.Rows = append(t.Rows, []string{"blockers", "none found"})
 	}
-	return term.Table{Rows: append(t.Rows, []string{"functions", functionsState(st)})}
+	for _, blocker := range st.Blockers {
+		t.Rows = append(t.Rows, []string{"blocker", blocker})
+	}
+	for _, risk := range st.Risks {
+		t.Rows = append(t.Rows, []string{"risk", risk})
+	}
+	return t
+}
+
+// versionRanges writes ascending versions as in "3, 7 to 12".
+func versionRanges(versions []int64) string {
+	var ranges []string
+	for len(versions) > 0 {
+		n := 1
+		for n < len(versions) && versions[n] == versions[n-1]+1 {
+			n++
+		}
+		text := strconv.FormatInt(versions[0], 10)
+		if n > 1 {
+			text += " to " + strconv.FormatInt(versions[n-1], 10)
+		}
+		ranges, versions = append(ranges, text), versions[n:]
+	}
+	return cmp.Or(strings.Join(ranges, ", "), "none")
 }
 
 func functionsState(st migrate.Status) string {
