@@ -1,5 +1,13 @@
 // Package produce stores pushed messages: it combines them into batches, spools them during an outage and replays the
 // spool. It keeps the order within a partition and never stores a push twice, even if a response is lost.
+//
+// If the connection fails during a push, the server finds out whether it has committed, and repeats only what is missing.
+// With a synchronous standby, that retry waits for the standby by calling pg_logical_emit_message.
+//
+// A push waits up to REGENT_ACQUIRE_TIMEOUT_MS for the spooled messages of its partition, and is then spooled too. By
+// default only a server that is alone spools a message with a partition or a key. Servers learn of each other through
+// notifications, so one that receives none never counts as alone, and the others do not notice it. Nor is a server alone
+// before it has first reached the database, or for about a minute after another was killed.
 package produce
 
 import (

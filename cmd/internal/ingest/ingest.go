@@ -1,5 +1,11 @@
 // Package ingest implements regent push: a resumable bulk load that preserves the
 // order of each partition and uses bounded memory.
+//
+// The empty cells of a CSV column without a name are omitted. A first row with only one name is refused as a title if a
+// column after it has values. A second row that seems to name the unnamed or repeated columns is refused too: --skip-bad
+// skips it, and --format csv loads it as a record unless its first cell is empty.
+//
+// With --key, nothing is sent until a record has that field. On standard input, that must be within the first 64 MiB.
 package ingest
 
 import (
