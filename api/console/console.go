@@ -6,6 +6,13 @@
 //
 // Every page is one path segment below /console/ and takes names in its query string. All links are
 // relative, so they work behind any path prefix and for any name.
+//
+// A dialog changes nothing if its subject or the tenant has changed since it was shown, or after an hour. If it is
+// submitted again, entries that were edited since are refused. The deletion of a queue, a seek and "Cancel all" also
+// compare their effect with the numbers that the dialog showed, unless those were approximate; "Cancel all" does so only
+// when it begins. Some numbers grow all the time, so they prevent the action only if the dialog showed none: the messages
+// that a retention rule deletes, those that are pending for a group, and the children of a job. "Retry all now" includes
+// the jobs that have failed since its preview, unless they were enqueued later.
 package console
 
 import (

@@ -3,6 +3,11 @@
 // responses; the stored functions make all other decisions.
 //
 // Every route has inputRules, which warn of input that it does not use, or refuse the request if ignoring that could do harm.
+//
+// Some limits only guard the server's memory, and so are not in docs/reference/limits.md. Outside payloads and values, an
+// object in a configure, timer, trace or stream cycle request has at most 10,000 members. A worker's report has at most
+// 10,000 tasks and as many schedules. An administrative request has at most 1,000,000 JSON tokens, and so has an enqueue
+// outside the payloads of its jobs.
 package httpapi
 
 import (

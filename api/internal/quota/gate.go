@@ -1,5 +1,6 @@
 // Package quota admits or rejects key-value and timer requests by the switches, grants, rates and size limits. It works
-// on a cached copy of the quotas and the measured usage, which it reads on demand.
+// on a cached copy of the quotas and the measured usage, which it reads on demand. Several servers can therefore
+// each use the same headroom.
 package quota
 
 import (
