@@ -142,6 +142,7 @@ func (s *Server) listen(ctx context.Context) {
 		Pushed:    p.Waiting.Poke,
 		Written:   p.Waiting.Hinted,
 		Deleted:   p.Waiting.Deleted,
+		Stopped:   p.Consumer.HearOfStop,
 		Encrypted: func(hash string) { p.Producer.QueueEncrypted(ctx, hash) },
 	})
 }

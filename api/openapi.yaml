@@ -6478,6 +6478,34 @@ components:
         - bufferUsage
         - tableSizes
       type: object
+    PriorityWaitRequest:
+      properties:
+        tasks:
+          items:
+            $ref: "#/components/schemas/TaskPriority"
+          maxItems: 10000
+          minItems: 1
+          type: array
+        timeoutMs:
+          description: The longest wait in milliseconds.
+          format: int32
+          maximum: 3600000
+          minimum: 1000
+          type: integer
+      required:
+        - tasks
+        - timeoutMs
+      type: object
+    PriorityWaitResponse:
+      properties:
+        tasks:
+          description: Each with that priority. Empty after the timeout.
+          items:
+            $ref: "#/components/schemas/TaskPriority"
+          type: array
+      required:
+        - tasks
+      type: object
     Probe:
       properties:
         reason:
@@ -10426,6 +10454,16 @@ components:
         - jobQueueSize
         - messagesProcessed
       type: object
+    StopRequest:
+      properties:
+        lost:
+          description: The popNumber of each pop whose response it will not read. Their leases are released without counting a delivery, if they are among its last three.
+          items:
+            format: int64
+            type: integer
+          maxItems: 100
+          type: array
+      type: object
     StoredCounts:
       properties:
         completed:
@@ -11532,6 +11570,23 @@ components:
         - completedPerSecond
         - retriedPerSecond
         - failedPerSecond
+      type: object
+    TaskPriority:
+      properties:
+        consumerGroup:
+          description: Absent in queue mode.
+          maxLength: 255
+          type: string
+        priority:
+          description: high, normal or low.
+          type: string
+        queue:
+          maxLength: 255
+          minLength: 1
+          type: string
+      required:
+        - priority
+        - queue
       type: object
     TaskSchedule:
       properties:
@@ -17375,6 +17430,121 @@ paths:
       summary: Change where a group starts in partitions it has not read
       tags:
         - groups
+      x-access-level: read-write
+  /api/v1/consumers/{id}/stop:
+    post:
+      description: Its pops on all servers then respond at once, and later ones deliver nothing. Read those responses, and acknowledge their messages as unstarted. If a response does not come, send this again with the pop in lost. It is safe to retry.
+      operationId: stop-consumer
+      parameters:
+        - description: The consumerId of its pops.
+          in: path
+          name: id
+          required: true
+          schema:
+            description: The consumerId of its pops.
+            examples:
+              - 0199c2f4-6d1e-7b3a-9c55-2f1f4e6a8b70
+            type: string
+      requestBody:
+        content:
+          application/json:
+            example:
+              lost:
+                - 17
+            schema:
+              $ref: "#/components/schemas/StopRequest"
+        description: The pops that it has given up.
+        required: true
+      responses:
+        "204":
+          description: No Content
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: End the waiting pops of a consumer that stops
+      tags:
+        - messages
       x-access-level: read-write
   /api/v1/cron-times:
     get:
@@ -25205,6 +25375,16 @@ paths:
           name: worker
           schema:
             type: string
+        - description: A UUID that the consumer has chosen at its start. With it, a stop can end this pop without losing a delivery.
+          in: query
+          name: consumerId
+          schema:
+            type: string
+        - description: "With consumerId: counts the pops of the consumer, from 1, so that a stop can name one whose response is lost."
+          in: query
+          name: popNumber
+          schema:
+            type: integer
       responses:
         "200":
           content:
@@ -25414,6 +25594,16 @@ paths:
           schema:
             default: false
             type: boolean
+        - description: A UUID that the consumer has chosen at its start. With it, a stop can end this pop without losing a delivery.
+          in: query
+          name: consumerId
+          schema:
+            type: string
+        - description: "With consumerId: counts the pops of the consumer, from 1, so that a stop can name one whose response is lost."
+          in: query
+          name: popNumber
+          schema:
+            type: integer
         - description: Name of the queue.
           in: path
           name: queue
@@ -25633,6 +25823,16 @@ paths:
           schema:
             default: false
             type: boolean
+        - description: A UUID that the consumer has chosen at its start. With it, a stop can end this pop without losing a delivery.
+          in: query
+          name: consumerId
+          schema:
+            type: string
+        - description: "With consumerId: counts the pops of the consumer, from 1, so that a stop can name one whose response is lost."
+          in: query
+          name: popNumber
+          schema:
+            type: integer
         - description: Name of the queue.
           in: path
           name: queue
@@ -34008,6 +34208,121 @@ paths:
       summary: Wait until any of several queues may have messages
       tags:
         - messages
+      x-access-level: read-write
+  /api/v1/wait/priorities:
+    post:
+      description: For a worker whose slots are all in use, and which therefore does not pop. It responds when a job is ready whose priority is above the given one, or above one that its task has had during the wait. It delivers nothing.
+      operationId: wait-for-priorities
+      requestBody:
+        content:
+          application/json:
+            example:
+              tasks:
+                - queue: emails
+                  priority: normal
+              timeoutMs: 2000
+            schema:
+              $ref: "#/components/schemas/PriorityWaitRequest"
+        description: The tasks, each with the priority of its latest job.
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                tasks:
+                  - queue: emails
+                    priority: high
+              schema:
+                $ref: "#/components/schemas/PriorityWaitResponse"
+          description: The tasks that should get a slot sooner.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Wait until any of several tasks has a more urgent job
+      tags:
+        - jobs
       x-access-level: read-write
   /api/v1/whoami:
     get:

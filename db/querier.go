@@ -381,6 +381,8 @@ type Querier interface {
 	ListPartitions(ctx context.Context, arg ListPartitionsParams) ([]byte, error)
 	// ListPendingV2 returns the partitions in which several groups have pending messages. Item is the index of the group.
 	ListPendingV2(ctx context.Context, arg ListPendingV2Params) ([]PendingPartitionRow, error)
+	// ListPriorities returns, for each queue in order, the highest priority that is ready, or "" if its jobs have none.
+	ListPriorities(ctx context.Context, arg ListPrioritiesParams) ([]string, error)
 	// ListQueueMetrics returns the most recent minute of metrics for each recently active queue.
 	ListQueueMetrics(ctx context.Context) ([]QueueMetricsRow, error)
 	// ListQueueStats returns a page of queues with their stored counts.

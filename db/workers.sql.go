@@ -12,6 +12,40 @@ import (
 	"github.com/google/uuid"
 )
 
+const listPriorities = `-- name: ListPriorities :many
+SELECT p.priority::text AS priority FROM queen.log_list_priorities_v1(
+    p_queues => $1::text[],
+    p_consumer_groups => $2::text[],
+    p_tenant_ids => $3::uuid[]) AS p (priority)
+`
+
+type ListPrioritiesParams struct {
+	Queues         []string
+	ConsumerGroups []string
+	TenantIds      []uuid.UUID
+}
+
+// ListPriorities returns, for each queue in order, the highest priority that is ready, or "" if its jobs have none.
+func (q *Queries) ListPriorities(ctx context.Context, arg ListPrioritiesParams) ([]string, error) {
+	rows, err := q.db.Query(ctx, listPriorities, arg.Queues, arg.ConsumerGroups, arg.TenantIds)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []string
+	for rows.Next() {
+		var priority string
+		if err := rows.Scan(&priority); err != nil {
+			return nil, err
+		}
+		items = append(items, priority)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
+}
+
 const listWorkers = `-- name: ListWorkers :one
 SELECT queen.list_workers_v1(p_tenant_id => $1::uuid)::json AS result
 `

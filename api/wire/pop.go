@@ -50,3 +50,8 @@ type PoppedMessage struct {
 	LastAttempt     bool      `json:"lastAttempt,omitempty" doc:"Only on the queue of a task: the message has no retry left, so a failure ends it."`
 	HasJournal      bool      `json:"hasJournal,omitempty" doc:"The job has recorded a step, wait or spawn, so code without steps must not run it."`
 }
+
+// StopRequest says that a consumer makes no further pop.
+type StopRequest struct {
+	Lost []int64 `json:"lost,omitempty" maxItems:"100" doc:"The popNumber of each pop whose response it will not read. Their leases are released without counting a delivery, if they are among its last three."`
+}

@@ -15,3 +15,10 @@ SELECT queen.log_remove_worker_v1(p_id => @id::uuid, p_tenant_id => @tenant_id::
 -- name: ListWorkers :one
 -- ListWorkers returns the running workers.
 SELECT queen.list_workers_v1(p_tenant_id => sqlc.narg('tenant_id')::uuid)::json AS result;
+
+-- name: ListPriorities :many
+-- ListPriorities returns, for each queue in order, the highest priority that is ready, or "" if its jobs have none.
+SELECT p.priority::text AS priority FROM queen.log_list_priorities_v1(
+    p_queues => @queues::text[],
+    p_consumer_groups => @consumer_groups::text[],
+    p_tenant_ids => @tenant_ids::uuid[]) AS p (priority);

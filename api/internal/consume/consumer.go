@@ -49,6 +49,7 @@ type Consumer struct {
 	pops    *batch.Batcher[*turn]
 	popTurn atomic.Uint32
 
+	consumers   consumers
 	withheldLog rate.Sometimes
 }
 
@@ -57,6 +58,7 @@ func New(cfg Config, deps Deps) *Consumer {
 	c := &Consumer{
 		cfg: cfg, pool: deps.Pool, keyring: deps.Keyring, pause: deps.Pause, waiting: deps.Waiting,
 		counters: deps.Counters, log: deps.Log, withheldLog: rate.Sometimes{Interval: time.Minute},
+		consumers: consumers{byKey: map[ConsumerKey]*consumer{}},
 	}
 	c.acks = batch.NewDispatcher(deps.Batch, batch.Handler[*ackGroup]{
 		Send: c.sendAck, CanJoin: sameKind, Finished: c.finishAck,

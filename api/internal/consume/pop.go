@@ -5,6 +5,8 @@ import (
 	"errors"
 	"time"
 
+	"github.com/google/uuid"
+
 	"regent.local/regent/api/internal/metrics"
 	"regent.local/regent/api/internal/waiting"
 	"regent.local/regent/api/wire"
@@ -13,13 +15,21 @@ import (
 
 // Pop claims and decrypts messages, waiting for some if r asks to. It holds no connection while it waits and
 // claims nothing once ctx has ended. If the rows cannot be delivered, call Release.
-func (c *Consumer) Pop(ctx context.Context, r *PopRequest) (result PopResult, err error) {
+func (c *Consumer) Pop(ctx context.Context, r *PopRequest) (PopResult, error) {
 	c.counters.Add(metrics.PopRequests, 1)
+	if r.ConsumerID != uuid.Nil {
+		return c.popUntilStop(ctx, r)
+	}
+	return c.pop(ctx, context.Background(), r)
+}
+
+// pop ends its wait when stopping is done.
+func (c *Consumer) pop(ctx, stopping context.Context, r *PopRequest) (result PopResult, err error) {
 	r.began = time.Now()
 	switch c.pause.Refresh(ctx); {
 	case c.pause.PopPaused():
 	case r.Wait:
-		result, err = c.wait(ctx, r)
+		result, err = c.wait(ctx, stopping, r)
 	default:
 		result, err = c.attempt(ctx, r)
 	}
@@ -30,12 +40,13 @@ func (c *Consumer) Pop(ctx context.Context, r *PopRequest) (result PopResult, er
 }
 
 // wait makes an attempt whenever the pop is woken, until one finds messages or the timeout ends.
-func (c *Consumer) wait(ctx context.Context, r *PopRequest) (last PopResult, err error) {
+func (c *Consumer) wait(ctx, stopping context.Context, r *PopRequest) (last PopResult, err error) {
 	timeout, cancel := context.WithTimeout(ctx, r.Timeout)
 	defer cancel()
+	defer context.AfterFunc(stopping, cancel)()
 	w := c.waiting.Enter(waiting.Key{Source: r.source(), Group: r.Group}, r.AutoAck)
 	defer w.Leave()
-	for !c.pause.PopPaused() {
+	for !c.pause.PopPaused() && stopping.Err() == nil {
 		result, err := c.attempt(ctx, r)
 		if errors.Is(err, errLate) {
 			break

@@ -3,6 +3,8 @@ package consume
 import (
 	"time"
 
+	"github.com/google/uuid"
+
 	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/internal/ident"
 	"regent.local/regent/api/internal/waiting"
@@ -44,6 +46,9 @@ type PopRequest struct {
 	Leases  int32
 	Timeout time.Duration
 	Worker  string // the consumer's name, which may be empty
+	// With these two, which may be zero, Stop can end the pop and release its leases.
+	ConsumerID uuid.UUID
+	PopNumber  int64
 
 	began          time.Time     // start of the pop
 	attempted      time.Duration // from then to the start of its latest attempt

@@ -104,6 +104,7 @@ func resources(b *base, d Deps) []resource {
 	return []resource{
 		&pushHandler{b, d.Producer},
 		&popHandler{b, d.Consumer},
+		&stopHandler{d.Consumer, d.Notifier},
 		&waitHandler{b, d.Waiting},
 		&ackHandler{b, d.Consumer},
 		&leaseHandler{b, d.Consumer},

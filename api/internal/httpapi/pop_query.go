@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/danielgtaylor/huma/v2"
+	"github.com/google/uuid"
 
 	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/internal/consume"
@@ -69,7 +70,28 @@ func (h *popHandler) popRequest(raw string, source popSource) (*consume.PopReque
 	if from := query.text("subscriptionFrom", ""); from != "" {
 		r.SubscriptionFrom = readPosition(from)
 	}
+	if err := setConsumer(r, query); err != nil {
+		return nil, err
+	}
 	return r, setLeases(r, query, source)
+}
+
+// setConsumer applies the parameters consumerId and popNumber.
+func setConsumer(r *consume.PopRequest, query *popQuery) (err error) {
+	if id := query.text("consumerId", ""); id != "" {
+		if r.ConsumerID, err = uuid.Parse(id); err != nil || r.ConsumerID == uuid.Nil {
+			return wire.BadField("consumerId", "must be a UUID")
+		}
+	}
+	number, given := query.number("popNumber")
+	switch {
+	case given && number < 1:
+		return wire.BadField("popNumber", "must be at least 1")
+	case given && r.ConsumerID == uuid.Nil:
+		return wire.BadField("popNumber", "needs consumerId")
+	}
+	r.PopNumber = number
+	return nil
 }
 
 // setLeases applies the parameter leases, and those that depend on it.
@@ -140,6 +162,8 @@ func popParams() []popParam {
 		{"isolateCrashes", "boolean", "With leases: the process runs several handlers, so an expired lease dead-letters nothing by itself. Run a message whose handling is alone while no other handler runs, after extending its lease with alone. Overrides leaseAhead.", false},
 		{"unorderedBatch", "integer", "With leases, on an unordered queue: a partition may have several of the leases, each with up to this many messages, but no more than batch. Without it, each partition gives one message.", nil},
 		{"refuseJobs", "boolean", "With leases: the consumer handles events, so return 409 instead of the jobs of a task that runs in this group.", false},
+		{"consumerId", "string", "A UUID that the consumer has chosen at its start. With it, a stop can end this pop without losing a delivery.", nil},
+		{"popNumber", "integer", "With consumerId: counts the pops of the consumer, from 1, so that a stop can name one whose response is lost.", nil},
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -23,6 +24,8 @@ type waitHandler struct {
 
 type waitInput struct{ Body wire.WaitRequest }
 
+type priorityWaitInput struct{ Body wire.PriorityWaitRequest }
+
 func (h *waitHandler) register(api *router) {
 	groups := []wire.WaitingGroup{{Queue: "emails"}, {Queue: "orders", ConsumerGroup: "billing"}}
 	route(api, auth.ReadWrite, huma.Operation{
@@ -34,17 +37,35 @@ func (h *waitHandler) register(api *router) {
 		RequestBody: requiredBody("The groups.", wire.WaitRequest{Groups: groups, TimeoutMs: 20000}),
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.WaitResponse](api, "The groups that should pop.", wire.WaitResponse{Ready: groups[:1]})},
 	}, h.wait)
+	route(api, auth.ReadWrite, huma.Operation{
+		OperationID: "wait-for-priorities", Method: http.MethodPost, Path: "/api/v1/wait/priorities", Tags: []string{"jobs"},
+		Summary: "Wait until any of several tasks has a more urgent job",
+		Description: "For a worker whose slots are all in use, and which therefore does not pop. It responds when a job is ready whose " +
+			"priority is above the given one, or above one that its task has had during the wait. It delivers nothing.",
+		RequestBody: requiredBody("The tasks, each with the priority of its latest job.", wire.PriorityWaitRequest{
+			Tasks: []wire.TaskPriority{{WaitingGroup: groups[0], Priority: "normal"}}, TimeoutMs: 2000,
+		}),
+		Responses: map[string]*huma.Response{"200": jsonReply[wire.PriorityWaitResponse](api, "The tasks that should get a slot sooner.",
+			wire.PriorityWaitResponse{Tasks: []wire.TaskPriority{{WaitingGroup: groups[0], Priority: "high"}}})},
+	}, h.waitForPriorities)
+}
+
+// waitingKey checks a group, which is element i of a list.
+func waitingKey(ctx context.Context, list string, i int, g wire.WaitingGroup) (key waiting.Key, _ error) {
+	key.QueueKey, key.Group = ident.QueueKey{Tenant: auth.Tenant(ctx), Queue: g.Queue}, cmp.Or(g.ConsumerGroup, ident.QueueMode)
+	field := fmt.Sprintf("%s[%d].", list, i)
+	if invalid := cmp.Or(checkName(field+"queue", g.Queue), checkName(field+"consumerGroup", g.ConsumerGroup)); invalid != nil {
+		return key, invalid
+	}
+	return key, nil
 }
 
 func (h *waitHandler) wait(ctx context.Context, in *waitInput) (*typedReply[wire.WaitResponse], error) {
 	keys := make([]waiting.Key, len(in.Body.Groups))
 	for i, g := range in.Body.Groups {
-		keys[i].QueueKey, keys[i].Group = ident.QueueKey{Tenant: auth.Tenant(ctx), Queue: g.Queue}, cmp.Or(g.ConsumerGroup, ident.QueueMode)
-		if invalid := checkName(fmt.Sprintf("groups[%d].queue", i), g.Queue); invalid != nil {
-			return nil, invalid
-		}
-		if invalid := checkName(fmt.Sprintf("groups[%d].consumerGroup", i), g.ConsumerGroup); invalid != nil {
-			return nil, invalid
+		var err error
+		if keys[i], err = waitingKey(ctx, "groups", i, g); err != nil {
+			return nil, err
 		}
 	}
 	limited, cancel := context.WithTimeout(ctx, time.Duration(in.Body.TimeoutMs)*time.Millisecond)
@@ -58,4 +79,27 @@ func (h *waitHandler) wait(ctx context.Context, in *waitInput) (*typedReply[wire
 		ready[k] = in.Body.Groups[i]
 	}
 	return &typedReply[wire.WaitResponse]{wire.WaitResponse{Ready: ready}}, nil
+}
+
+func (h *waitHandler) waitForPriorities(ctx context.Context, in *priorityWaitInput) (*typedReply[wire.PriorityWaitResponse], error) {
+	tasks := in.Body.Tasks
+	keys, known := make([]waiting.Key, len(tasks)), make([]string, len(tasks))
+	for i, task := range tasks {
+		var err error
+		if keys[i], err = waitingKey(ctx, "tasks", i, task.WaitingGroup); err != nil {
+			return nil, err
+		}
+		if known[i] = task.Priority; !slices.Contains([]string{"high", "normal", "low"}, task.Priority) {
+			return nil, wire.BadField(fmt.Sprintf("tasks[%d].priority", i), "must be high, normal or low")
+		}
+	}
+	limited, cancel := context.WithTimeout(ctx, time.Duration(in.Body.TimeoutMs)*time.Millisecond)
+	defer cancel()
+	risen, response := h.waiting.AwaitPriorities(limited, keys, known), wire.PriorityWaitResponse{Tasks: []wire.TaskPriority{}}
+	for i, task := range tasks {
+		if task.Priority = risen[i]; task.Priority != "" {
+			response.Tasks = append(response.Tasks, task)
+		}
+	}
+	return &typedReply[wire.PriorityWaitResponse]{response}, nil
 }

@@ -106,7 +106,7 @@ func TestNoRouteIgnoresInputSilently(t *testing.T) {
 	before, tried := tenantState(t, ts.DB, apitest.TenantA), 0
 	for _, harmful := range []bool{true, false} {
 		for _, r := range requests {
-			if r.Method == http.MethodGet && !slices.Contains(r.params, "autoAck") || httpapi.RuleOf(r.Operation) == auth.ReadOnly || r.OperationID == "wait-for-messages" {
+			if r.Method == http.MethodGet && !slices.Contains(r.params, "autoAck") || httpapi.RuleOf(r.Operation) == auth.ReadOnly || strings.HasPrefix(r.OperationID, "wait-for-") {
 				continue
 			}
 			for _, wrong := range r.wrongInputs() {

@@ -215,6 +215,8 @@ var routeBodies = map[string]string{
 	"retire-definition":   `{"number":1}`,
 	"report-worker":       `{"name":"w","tasks":[{"queue":"{queue}","definition":{"retryLimit":9},"running":0}],"schedules":[{"queue":"{queue}","name":"{name}"}]}`,
 	"wait-for-messages":   `{"groups":[{"queue":"{queue}","consumerGroup":"{group}"}],"timeoutMs":1000}`,
+	"wait-for-priorities": `{"tasks":[{"queue":"{queue}","priority":"low"}],"timeoutMs":1000}`,
+	"stop-consumer":       `{"lost":[1]}`,
 	"extend-lease":        `{}`,
 	"extend-leases":       `{"leaseIds":["{leaseId}"],"seconds":900}`,
 	"configure-queue":     `{"queue":"{queue}","options":{"retryLimit":7}}`,

@@ -28,6 +28,7 @@ type Handlers struct {
 	Written   func(partition uuid.UUID, endOffset int64) // a hint; the id is nil if it names no partition
 	Deleted   func(hash string)
 	Encrypted func(hash string)
+	Stopped   func(notice string)
 }
 
 // Listen receives notifications on a dedicated connection until ctx ends. An empty url selects the
@@ -66,6 +67,8 @@ func (n *Notifier) Listen(ctx context.Context, url string, on Handlers) {
 				on.Deleted(hash)
 			case eventEncrypted:
 				on.Encrypted(hash)
+			case eventStopped:
+				on.Stopped(hash)
 			}
 		},
 		Lost: func(err error) {
@@ -78,7 +81,7 @@ func (n *Notifier) Listen(ctx context.Context, url string, on Handlers) {
 func (n *Notifier) Echoes() int64 { return n.echoes.Load() }
 
 // receive updates the peers and the announcements from a notification. It returns the event and hash if the notification
-// is about a queue. For a hint, the rest of the payload takes the place of the hash.
+// is about a queue. For a hint or a stop, the rest of the payload takes the place of the hash.
 func (n *Notifier) receive(payload string) (event, hash string) {
 	event, rest, _ := strings.Cut(payload, " ")
 	from, hash, _ := strings.Cut(rest, " ")
@@ -116,7 +119,7 @@ func (n *Notifier) receive(payload string) (event, hash string) {
 		n.peers[from] = 0
 	case eventBye:
 		delete(n.peers, from)
-	case eventPush, eventDeleted:
+	case eventPush, eventDeleted, eventStopped:
 		n.peers[from] = 0
 		if hash != "" {
 			return event, hash

@@ -1,4 +1,4 @@
-// Package notify tells the other servers of a database about pushes and deleted queues, using
+// Package notify tells the other servers of a database about pushes, deleted queues and stopping consumers, using
 // LISTEN and NOTIFY outside the push's transaction. These notifications only reduce latency; they may be lost.
 //
 // It also asks a quiet database to announce its changes, so that the rest of the server can stop polling, and a
@@ -37,6 +37,7 @@ const (
 	eventPush      = "push"
 	eventDeleted   = "gone"
 	eventEncrypted = "sealed"
+	eventStopped   = "stopped"
 	eventChanged   = "changed"
 	eventWritten   = "written"
 	eventPoll      = "poll"
@@ -89,6 +90,13 @@ func (n *Notifier) Deleted(queue ident.QueueKey) {
 		n.signal()
 	}
 	n.mu.Unlock()
+}
+
+// Stopped passes on the notice of a consumer that stops, whose pops may have gone to other servers.
+func (n *Notifier) Stopped(notice string) {
+	if n.Peers() > 0 {
+		n.enqueue(eventStopped + " " + n.id + " " + notice)
+	}
 }
 
 func (n *Notifier) enqueue(payload string) {

@@ -60,6 +60,7 @@ func (t *Tracker) writtenEarly(queue ident.QueueKey, partition string, id uuid.U
 func (t *Tracker) written(sources []Source, id uuid.UUID, endOffset int64) {
 	for _, source := range sources {
 		for g := range t.bySource[source] {
+			g.priority.expire()
 			g.changed(func(l *list) { l.written(id, endOffset, time.Now()) })
 		}
 	}

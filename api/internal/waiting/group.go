@@ -59,6 +59,8 @@ type Group struct {
 	refusal   refusal
 	leaseEnds int // tells a refusal from before the end of a lease
 
+	priority readyPriority // only of a watched group
+
 	caughtUp  bool // a search has found fewer messages than it could take
 	misses    int  // consecutive probes that woke a pop in vain
 	usedAt    time.Time
@@ -89,7 +91,7 @@ func newGroup(t *Tracker, key Key) *Group {
 		g.state = direct
 	}
 	if key.watched {
-		g.state, g.probeAt = direct, now
+		g.state, g.probeAt, g.priority.requests = direct, now, map[chan struct{}]struct{}{}
 	}
 	g.timer = time.AfterFunc(idleTimeout, func() {
 		t.mu.Lock()
@@ -121,7 +123,7 @@ func (g *Group) step() error {
 	if t.ctx.Err() != nil {
 		return nil
 	}
-	if len(g.waiters) == 0 && len(g.claims) == 0 {
+	if len(g.waiters)+len(g.claims)+len(g.priority.requests) == 0 {
 		switch {
 		case now.Sub(g.usedAt) < idleTimeout:
 			next = earlier(next, g.usedAt.Add(idleTimeout))
@@ -222,6 +224,7 @@ func (g *Group) forget(unchangedAt time.Time) {
 		g.probeWithin(0)
 	}
 	g.resets++
+	g.priority.expire()
 	g.touchedAt = time.Now() // marking the group as active could bring it back if it has been deleted
 	for w := range g.waiters {
 		w.restarted = g.state != direct && !unchangedAt.After(w.enteredAt)

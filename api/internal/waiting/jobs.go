@@ -25,6 +25,7 @@ const (
 	listJob
 	probeJob
 	touchJob
+	priorityJob
 	jobKinds
 )
 
@@ -46,6 +47,8 @@ func (t *Tracker) newJobs() [jobKinds]job {
 		listJob:  {due: (*Group).listingDue, run: t.listPending, limit: 16}, // a call advances at most 16 watermarks
 		probeJob: {due: (*Group).probeDue, run: t.probe, limit: 256},
 		touchJob: {due: (*Group).touchDue, run: t.touch, limit: 1024},
+
+		priorityJob: {due: (*Group).priorityDue, run: t.readPriorities, limit: 256},
 	}
 }
 

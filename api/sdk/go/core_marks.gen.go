@@ -61,6 +61,8 @@ var resultMarks = map[string]string{
 
 	"POST /api/v1/consumer-groups/{group}/subscription": "consumerGroup newTimestamp rowsUpdated",
 
+	"POST /api/v1/consumers/{id}/stop": "204",
+
 	"GET /api/v1/cron-times": "next",
 
 	"DELETE /api/v1/dlq": "deleted queue",
@@ -312,6 +314,8 @@ var resultMarks = map[string]string{
 	"POST /api/v1/transaction": "transactionId results",
 
 	"POST /api/v1/wait": "ready",
+
+	"POST /api/v1/wait/priorities": "tasks",
 
 	"GET /api/v1/whoami": "authRequired subject roles accessLevels tenant serverWide",
 

@@ -101,6 +101,7 @@ func (s *supervisor) runAll() {
 	start := sync.OnceFunc(func() {
 		if s.slots != nil {
 			s.slots.expect(s.taskRanks())
+			background.Go(func() { s.slots.followPriorities(s.stopping, s.client) })
 		}
 		if len(s.defined) > 0 {
 			background.Go(func() {

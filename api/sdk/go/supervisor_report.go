@@ -17,12 +17,10 @@ import (
 const (
 	// reportInterval is how often a worker with tasks reports itself. The server lists it for four times as long.
 	reportInterval = 15 * time.Second
-	// changeInterval is how soon it reports again if it has become full or free, or needs the priorities of waiting jobs.
+	// changeInterval is how soon it reports again if it has become full or free.
 	changeInterval = 2 * time.Second
 	// firstReportTime is how long the first report waits for the last definition.
 	firstReportTime = 5 * time.Second
-	// removalTime is how long the end of a worker may wait for its last report, and for its removal from the server's list.
-	removalTime = time.Second
 	// aliveInterval is how often a worker writes the file that REGENT_WORKER_ALIVE_FILE names.
 	aliveInterval = 5 * time.Second
 )
@@ -36,19 +34,16 @@ func (s *supervisor) report(ctx context.Context) {
 		body.Schedules = append(body.Schedules, rest.ReportedSchedule{Queue: d.queue, Name: d.Name})
 	}
 	// The removal could overtake an interrupted report, which would then list the worker again.
-	requests, interrupt := outlive(ctx, removalTime)
+	requests, interrupt := outlive(ctx, stopTime)
 	defer interrupt()
 	var logged []string
-	var priorities map[string]string
-	for active := true; active; active = s.awaitReport(ctx, body.Tasks, len(priorities) > 0) {
+	for active := true; active; active = s.awaitReport(ctx, body.Tasks) {
 		body.Tasks = s.reportedTasks()
 		limited, cancel := context.WithTimeout(requests, reportInterval)
 		response, err := call[rest.WorkerReportResponse](limited, c, transient, func(ctx context.Context) (*http.Response, error) {
 			return c.ReportWorker(ctx, id, body)
 		})
 		cancel()
-		priorities = orZero(response.Priorities)
-		s.rankTasks(priorities)
 		if rejected(err) {
 			response.Warnings = []string{"it cannot report itself: " + err.Error()}
 		} else if err != nil {
@@ -61,7 +56,7 @@ func (s *supervisor) report(ctx context.Context) {
 		}
 		logged = response.Warnings
 	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), removalTime)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), stopTime)
 	defer cancel()
 	_, _ = call[rest.WorkerRemoval](ctx, c, transient, func(ctx context.Context) (*http.Response, error) { return c.RemoveWorker(ctx, id) })
 }
@@ -80,22 +75,14 @@ func (s *supervisor) awaitFirstReport() bool {
 }
 
 // awaitReport reports whether ctx is still active when the next report is due.
-func (s *supervisor) awaitReport(ctx context.Context, reported []rest.ReportedTask, needsPriorities bool) bool {
+func (s *supervisor) awaitReport(ctx context.Context, reported []rest.ReportedTask) bool {
 	same := func(a, b rest.ReportedTask) bool { return orZero(a.WaitsFor) == orZero(b.WaitsFor) }
 	for due := time.Now().Add(reportInterval); sleep(ctx, min(changeInterval, time.Until(due))); {
-		if needsPriorities || time.Until(due) <= 0 || !slices.EqualFunc(reported, s.reportedTasks(), same) {
+		if time.Until(due) <= 0 || !slices.EqualFunc(reported, s.reportedTasks(), same) {
 			return true
 		}
 	}
 	return false
-}
-
-func (s *supervisor) rankTasks(priorities map[string]string) {
-	for queue, priority := range priorities {
-		if loop, started := s.taskLoops.Load(queue); started && s.slots != nil {
-			loop.(*worker).share.noteReady(Priority(priority))
-		}
-	}
 }
 
 // reportedTasks leaves out a task that waits for its definition, because the server would also wait for it before it responds.

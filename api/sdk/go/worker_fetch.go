@@ -3,8 +3,11 @@ package regent
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
+
+	"github.com/google/uuid"
 
 	"regent.local/regent/api/sdk/go/rest"
 )
@@ -15,9 +18,8 @@ const (
 	// maxUnacknowledged is the number of finished leases without an answered ack at which fetching
 	// pauses. It limits the work that is repeated if acks stall and the process then dies.
 	maxUnacknowledged = 1000
-	// popLinger is how long a pop may continue after a stop. If it were interrupted while its response
-	// is under way, its leases could not be released.
-	popLinger = 250 * time.Millisecond
+	// stopTime is how long a stopping worker waits for each of its last responses: to its pop, its report and its notices.
+	stopTime = time.Second
 	// briefWait is the wait of a pop that keeps slots from other tasks, or that overlaps another.
 	briefWait = 100 * time.Millisecond
 	// idleLeases is what a pop without a slot asks for. With only one, every job would look like a backlog.
@@ -30,6 +32,10 @@ const (
 type fetcher struct {
 	*worker
 	wake signal
+	id   string // names it in its pops
+	// number counts its pops. unanswered has those whose leases, if there are any, it has not received.
+	number     int64
+	unanswered []int64
 	// inFlight counts the running pops, and requested the leases that they ask for.
 	inFlight, requested int
 	// backlog means that the latest pop received all the leases that it asked for.
@@ -47,19 +53,14 @@ type popSize struct {
 }
 
 func newFetcher(w *worker) *fetcher {
-	return &fetcher{worker: w, wake: newSignal(), permitted: w.Batch, timely: w.Batch}
+	return &fetcher{worker: w, wake: newSignal(), id: uuid.NewString(), permitted: w.Batch, timely: w.Batch}
 }
 
 // run returns when the worker is stopping and its last pop has ended.
 func (f *fetcher) run() {
-	ctx, cancel := context.WithCancel(context.WithoutCancel(f.stopping))
+	ctx, cancel := outlive(f.stopping, stopTime)
 	defer cancel()
-	defer context.AfterFunc(f.stopping, func() {
-		f.linger(ctx)
-		cancel()
-	})()
 	var pops sync.WaitGroup
-	defer pops.Wait()
 	for process.awaitOpen(f.stopping); f.stopping.Err() == nil; process.awaitOpen(f.stopping) {
 		f.mu.Lock()
 		for size := f.plan(); size.leases > 0; size = f.plan() {
@@ -75,23 +76,28 @@ func (f *fetcher) run() {
 		f.mu.Unlock()
 		f.wake.wait(f.stopping)
 	}
+	// An interrupted pop could have leases on their way, so the server ends its wait instead.
+	pops.Go(func() { f.announceStop(false) })
+	pops.Wait()
+	f.announceStop(true)
 }
 
-// linger returns when popLinger has passed without an ack. The messages that an ack releases may go to this worker's pop.
-func (f *fetcher) linger(ctx context.Context) {
-	progress := func() (ended int, acking bool) {
-		f.mu.Lock()
-		defer f.mu.Unlock()
-		count := &f.dispatcher.count
-		return count[leaseEnded], count[leaseFinishing]+count[leaseFinished] > 0
+// announceStop tells the server of the stop if a pop has no response. With hasGivenUp, the server releases its leases.
+// After a failure they expire instead.
+func (f *fetcher) announceStop(hasGivenUp bool) {
+	f.mu.Lock()
+	unanswered := slices.Clone(f.unanswered)
+	f.mu.Unlock()
+	if len(unanswered) == 0 {
+		return
 	}
-	for before, _ := progress(); sleep(ctx, popLinger); {
-		ended, acking := progress()
-		if ended == before && !acking {
-			return
-		}
-		before = ended
+	var body rest.StopRequest
+	if hasGivenUp {
+		body.Lost = &unanswered
 	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(f.stopping), stopTime)
+	defer cancel()
+	_, _ = readBody(f.client.StopConsumer(ctx, f.id, body))
 }
 
 // reconsider wakes the loop if it can pop now. The mutex must be held.
@@ -252,6 +258,15 @@ func (f *fetcher) pop(ctx context.Context, size popSize) (popped rest.PopRespons
 	if size.ahead {
 		params.LeaseAhead = &size.ahead
 	}
+	f.mu.Lock()
+	if err = f.stopping.Err(); err == nil { // otherwise announceStop may have missed this pop
+		f.number++
+		f.unanswered, params.PopNumber, params.ConsumerID = append(f.unanswered, f.number), new(int(f.number)), &f.id
+	}
+	f.mu.Unlock()
+	if err != nil {
+		return popped, sent, err
+	}
 	err = f.retry(f.stopping, func() (err error) {
 		ctx, cancel := context.WithTimeout(context.WithValue(ctx, handWritten{}, true), f.Wait+responseTimeout)
 		defer cancel()
@@ -259,6 +274,11 @@ func (f *fetcher) pop(ctx context.Context, size popSize) (popped rest.PopRespons
 		popped, err = receive[rest.PopResponse](f.client.PopQueue(ctx, f.queue, params))
 		return err
 	})
+	if err == nil || rejected(err) || isOlderServer(err) {
+		f.mu.Lock()
+		f.unanswered = without(f.unanswered, int64(*params.PopNumber))
+		f.mu.Unlock()
+	}
 	if err != nil {
 		return rest.PopResponse{}, sent, err
 	}

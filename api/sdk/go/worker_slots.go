@@ -65,12 +65,14 @@ type slots struct {
 	moved         time.Time // when a slot last changed hands, or its handler was abandoned
 	warned        time.Time // the value of moved at the latest warning
 	servedOverdue bool      // with the latest slot
+	contested     signal    // several shares have been left wanting
 }
 
 // share is the slots of one task.
 type share struct {
 	*slots
 	task  string
+	group string
 	wake  func()   // makes the loop use a new slot
 	keyed Priority // that of a task with a key, whose jobs have none
 
@@ -86,7 +88,7 @@ type share struct {
 }
 
 func newSlots(limit int, stallTime time.Duration) *slots {
-	return &slots{limit: limit, stallTime: stallTime, free: limit, topRank: ranks[PriorityLow], moved: time.Now()}
+	return &slots{limit: limit, stallTime: stallTime, free: limit, topRank: ranks[PriorityLow], moved: time.Now(), contested: newSignal()}
 }
 
 // expect takes the ranks of all tasks, before any has started.
@@ -126,7 +128,7 @@ func (s *slots) mayGrant() bool {
 
 // join makes a loop that has not started use the slots.
 func (s *slots) join(w *worker, keyed Priority) {
-	w.share = &share{slots: s, task: w.queue, wake: w.dispatcher.wake, keyed: keyed}
+	w.share = &share{slots: s, task: w.queue, group: w.Group, wake: w.dispatcher.wake, keyed: keyed}
 	w.handle = w.share.lending(w.handle)
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -180,6 +182,9 @@ func (s *slots) handOut(caller *share) {
 		} else {
 			s.grant(s.next(), caller)
 		}
+	}
+	if len(s.wanting) > 1 {
+		s.contested.send()
 	}
 }
 
@@ -299,13 +304,6 @@ func (h *share) notePopped(p Priority) bool {
 	before := h.rank
 	h.rank = ranks[cmp.Or(h.keyed, p)]
 	return h.rank < before
-}
-
-// noteReady raises the rank to that of a job which the server has ready.
-func (h *share) noteReady(p Priority) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	h.rank = max(h.rank, ranks[cmp.Or(h.keyed, p)])
 }
 
 func (h *share) isUnread() bool {

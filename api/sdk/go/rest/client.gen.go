@@ -5024,6 +5024,20 @@ type PostgresStats struct {
 	Timestamp  time.Time        `json:"timestamp"`
 }
 
+// PriorityWaitRequest defines model for PriorityWaitRequest.
+type PriorityWaitRequest struct {
+	Tasks []TaskPriority `json:"tasks"`
+
+	// TimeoutMs The longest wait in milliseconds.
+	TimeoutMs int32 `json:"timeoutMs"`
+}
+
+// PriorityWaitResponse defines model for PriorityWaitResponse.
+type PriorityWaitResponse struct {
+	// Tasks Each with that priority. Empty after the timeout.
+	Tasks []TaskPriority `json:"tasks"`
+}
+
 // Probe defines model for Probe.
 type Probe struct {
 	// Reason Why the status is unavailable.
@@ -7477,6 +7491,12 @@ type StatusWorker struct {
 	WorkerID int64 `json:"workerId"`
 }
 
+// StopRequest defines model for StopRequest.
+type StopRequest struct {
+	// Lost The popNumber of each pop whose response it will not read. Their leases are released without counting a delivery, if they are among its last three.
+	Lost *[]int64 `json:"lost,omitempty"`
+}
+
 // StoredCounts defines model for StoredCounts.
 type StoredCounts struct {
 	// Completed Total without pending and dead letters.
@@ -8136,6 +8156,16 @@ type TaskPoint struct {
 	RetriedPerSecond float64      `json:"retriedPerSecond"`
 	RunSeconds       *Percentiles `json:"runSeconds,omitempty"`
 	WaitSeconds      *Percentiles `json:"waitSeconds,omitempty"`
+}
+
+// TaskPriority defines model for TaskPriority.
+type TaskPriority struct {
+	// ConsumerGroup Absent in queue mode.
+	ConsumerGroup *string `json:"consumerGroup,omitempty"`
+
+	// Priority high, normal or low.
+	Priority string `json:"priority"`
+	Queue    string `json:"queue"`
 }
 
 // TaskSchedule defines model for TaskSchedule.
@@ -9902,6 +9932,12 @@ type PopDiscoveryParams struct {
 
 	// Worker Name of the consumer, which operators see as the holder of its leases. A consumer with a name receives no message that the server cannot decrypt, except with autoAck. At most 255 characters.
 	Worker *string `form:"worker,omitempty" json:"worker,omitempty"`
+
+	// ConsumerID A UUID that the consumer has chosen at its start. With it, a stop can end this pop without losing a delivery.
+	ConsumerID *string `form:"consumerId,omitempty" json:"consumerId,omitempty"`
+
+	// PopNumber With consumerId: counts the pops of the consumer, from 1, so that a stop can name one whose response is lost.
+	PopNumber *int `form:"popNumber,omitempty" json:"popNumber,omitempty"`
 }
 
 // PopQueueParams defines parameters for PopQueue.
@@ -9956,6 +9992,12 @@ type PopQueueParams struct {
 
 	// RefuseJobs With leases: the consumer handles events, so return 409 instead of the jobs of a task that runs in this group.
 	RefuseJobs *bool `form:"refuseJobs,omitempty" json:"refuseJobs,omitempty"`
+
+	// ConsumerID A UUID that the consumer has chosen at its start. With it, a stop can end this pop without losing a delivery.
+	ConsumerID *string `form:"consumerId,omitempty" json:"consumerId,omitempty"`
+
+	// PopNumber With consumerId: counts the pops of the consumer, from 1, so that a stop can name one whose response is lost.
+	PopNumber *int `form:"popNumber,omitempty" json:"popNumber,omitempty"`
 }
 
 // PopPartitionParams defines parameters for PopPartition.
@@ -10010,6 +10052,12 @@ type PopPartitionParams struct {
 
 	// RefuseJobs With leases: the consumer handles events, so return 409 instead of the jobs of a task that runs in this group.
 	RefuseJobs *bool `form:"refuseJobs,omitempty" json:"refuseJobs,omitempty"`
+
+	// ConsumerID A UUID that the consumer has chosen at its start. With it, a stop can end this pop without losing a delivery.
+	ConsumerID *string `form:"consumerId,omitempty" json:"consumerId,omitempty"`
+
+	// PopNumber With consumerId: counts the pops of the consumer, from 1, so that a stop can name one whose response is lost.
+	PopNumber *int `form:"popNumber,omitempty" json:"popNumber,omitempty"`
 }
 
 // Push503JSONResponseBody1 defines model for Push503JSONResponseBody.1.
@@ -10338,6 +10386,9 @@ type SeekQueueJSONRequestBody = SeekRequest
 // UpdateSubscriptionJSONRequestBody defines body for UpdateSubscription for application/json ContentType.
 type UpdateSubscriptionJSONRequestBody = SubscriptionRequest
 
+// StopConsumerJSONRequestBody defines body for StopConsumer for application/json ContentType.
+type StopConsumerJSONRequestBody = StopRequest
+
 // PurgeDeadLettersJSONRequestBody defines body for PurgeDeadLetters for application/json ContentType.
 type PurgeDeadLettersJSONRequestBody = DeadLetterBatchRequest
 
@@ -10472,6 +10523,9 @@ type TransactionJSONRequestBody = TransactionRequest
 
 // WaitForMessagesJSONRequestBody defines body for WaitForMessages for application/json ContentType.
 type WaitForMessagesJSONRequestBody = WaitRequest
+
+// WaitForPrioritiesJSONRequestBody defines body for WaitForPriorities for application/json ContentType.
+type WaitForPrioritiesJSONRequestBody = PriorityWaitRequest
 
 // ReportWorkerJSONRequestBody defines body for ReportWorker for application/json ContentType.
 type ReportWorkerJSONRequestBody = WorkerReport
@@ -11181,6 +11235,24 @@ type ClientInterface interface {
 	//
 	// Corresponds with POST /api/v1/consumer-groups/{group}/subscription (the `UpdateSubscription` operationId).
 	UpdateSubscription(ctx context.Context, group string, body UpdateSubscriptionJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// StopConsumerWithBody End the waiting pops of a consumer that stops
+	//
+	// Its pops on all servers then respond at once, and later ones deliver nothing. Read those responses, and acknowledge their messages as unstarted. If a response does not come, send this again with the pop in lost. It is safe to retry.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /api/v1/consumers/{id}/stop (the `StopConsumer` operationId).
+	StopConsumerWithBody(ctx context.Context, id string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// StopConsumer End the waiting pops of a consumer that stops
+	//
+	// Its pops on all servers then respond at once, and later ones deliver nothing. Read those responses, and acknowledge their messages as unstarted. If a response does not come, send this again with the pop in lost. It is safe to retry.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /api/v1/consumers/{id}/stop (the `StopConsumer` operationId).
+	StopConsumer(ctx context.Context, id string, body StopConsumerJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// GetCronTimes Check a cron expression
 	//
@@ -12559,6 +12631,24 @@ type ClientInterface interface {
 	// Corresponds with POST /api/v1/wait (the `WaitForMessages` operationId).
 	WaitForMessages(ctx context.Context, body WaitForMessagesJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
+	// WaitForPrioritiesWithBody Wait until any of several tasks has a more urgent job
+	//
+	// For a worker whose slots are all in use, and which therefore does not pop. It responds when a job is ready whose priority is above the given one, or above one that its task has had during the wait. It delivers nothing.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /api/v1/wait/priorities (the `WaitForPriorities` operationId).
+	WaitForPrioritiesWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// WaitForPriorities Wait until any of several tasks has a more urgent job
+	//
+	// For a worker whose slots are all in use, and which therefore does not pop. It responds when a job is ready whose priority is above the given one, or above one that its task has had during the wait. It delivers nothing.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /api/v1/wait/priorities (the `WaitForPriorities` operationId).
+	WaitForPriorities(ctx context.Context, body WaitForPrioritiesJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
 	// GetIdentity Get the caller's subject, roles and tenant
 	//
 	// Every role may call this route.
@@ -13444,6 +13534,44 @@ func (c *Client) UpdateSubscriptionWithBody(ctx context.Context, group string, c
 // Corresponds with POST /api/v1/consumer-groups/{group}/subscription (the `UpdateSubscription` operationId).
 func (c *Client) UpdateSubscription(ctx context.Context, group string, body UpdateSubscriptionJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
 	req, err := NewUpdateSubscriptionRequest(c.Server, group, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// StopConsumerWithBody End the waiting pops of a consumer that stops
+//
+// Its pops on all servers then respond at once, and later ones deliver nothing. Read those responses, and acknowledge their messages as unstarted. If a response does not come, send this again with the pop in lost. It is safe to retry.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /api/v1/consumers/{id}/stop (the `StopConsumer` operationId).
+func (c *Client) StopConsumerWithBody(ctx context.Context, id string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewStopConsumerRequestWithBody(c.Server, id, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// StopConsumer End the waiting pops of a consumer that stops
+//
+// Its pops on all servers then respond at once, and later ones deliver nothing. Read those responses, and acknowledge their messages as unstarted. If a response does not come, send this again with the pop in lost. It is safe to retry.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /api/v1/consumers/{id}/stop (the `StopConsumer` operationId).
+func (c *Client) StopConsumer(ctx context.Context, id string, body StopConsumerJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewStopConsumerRequest(c.Server, id, body)
 	if err != nil {
 		return nil, err
 	}
@@ -16541,6 +16669,44 @@ func (c *Client) WaitForMessages(ctx context.Context, body WaitForMessagesJSONRe
 	return c.Client.Do(req)
 }
 
+// WaitForPrioritiesWithBody Wait until any of several tasks has a more urgent job
+//
+// For a worker whose slots are all in use, and which therefore does not pop. It responds when a job is ready whose priority is above the given one, or above one that its task has had during the wait. It delivers nothing.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /api/v1/wait/priorities (the `WaitForPriorities` operationId).
+func (c *Client) WaitForPrioritiesWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewWaitForPrioritiesRequestWithBody(c.Server, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// WaitForPriorities Wait until any of several tasks has a more urgent job
+//
+// For a worker whose slots are all in use, and which therefore does not pop. It responds when a job is ready whose priority is above the given one, or above one that its task has had during the wait. It delivers nothing.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /api/v1/wait/priorities (the `WaitForPriorities` operationId).
+func (c *Client) WaitForPriorities(ctx context.Context, body WaitForPrioritiesJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewWaitForPrioritiesRequest(c.Server, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
 // GetIdentity Get the caller's subject, roles and tenant
 //
 // Every role may call this route.
@@ -18814,6 +18980,53 @@ func NewUpdateSubscriptionRequestWithBody(server string, group string, contentTy
 	}
 
 	operationPath := "/api/v1/consumer-groups/" + pathParam0 + "/subscription"
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
+// NewStopConsumerRequest calls the generic StopConsumer builder with application/json body
+func NewStopConsumerRequest(server string, id string, body StopConsumerJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := runtime.JSONMarshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewStopConsumerRequestWithBody(server, id, "application/json", bodyReader)
+}
+
+// NewStopConsumerRequestWithBody constructs an http.Request for the StopConsumer method, with any body, and a specified content type
+func NewStopConsumerRequestWithBody(server string, id string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "id", id, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := "/api/v1/consumers/" + pathParam0 + "/stop"
 	if operationPath[0] == '/' {
 		operationPath = "." + operationPath
 	}
@@ -22946,6 +23159,30 @@ func NewPopDiscoveryRequest(server string, params *PopDiscoveryParams) (*http.Re
 
 		}
 
+		if params.ConsumerID != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", true, "consumerId", *params.ConsumerID, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.PopNumber != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", true, "popNumber", *params.PopNumber, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
 		if encoded := queryValues.Encode(); encoded != "" {
 			rawQueryFragments = append(rawQueryFragments, encoded)
 		}
@@ -23190,6 +23427,30 @@ func NewPopQueueRequest(server string, queue string, params *PopQueueParams) (*h
 		if params.RefuseJobs != nil {
 
 			if queryFrag, err := runtime.StyleParamWithOptions("form", true, "refuseJobs", *params.RefuseJobs, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "boolean", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.ConsumerID != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", true, "consumerId", *params.ConsumerID, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.PopNumber != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", true, "popNumber", *params.PopNumber, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: ""}); err != nil {
 				return nil, err
 			} else {
 				for _, qp := range strings.Split(queryFrag, "&") {
@@ -23450,6 +23711,30 @@ func NewPopPartitionRequest(server string, queue string, partition string, param
 		if params.RefuseJobs != nil {
 
 			if queryFrag, err := runtime.StyleParamWithOptions("form", true, "refuseJobs", *params.RefuseJobs, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "boolean", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.ConsumerID != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", true, "consumerId", *params.ConsumerID, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.PopNumber != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", true, "popNumber", *params.PopNumber, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: ""}); err != nil {
 				return nil, err
 			} else {
 				for _, qp := range strings.Split(queryFrag, "&") {
@@ -26893,6 +27178,46 @@ func NewWaitForMessagesRequestWithBody(server string, contentType string, body i
 	return req, nil
 }
 
+// NewWaitForPrioritiesRequest calls the generic WaitForPriorities builder with application/json body
+func NewWaitForPrioritiesRequest(server string, body WaitForPrioritiesJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := runtime.JSONMarshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewWaitForPrioritiesRequestWithBody(server, "application/json", bodyReader)
+}
+
+// NewWaitForPrioritiesRequestWithBody constructs an http.Request for the WaitForPriorities method, with any body, and a specified content type
+func NewWaitForPrioritiesRequestWithBody(server string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := "/api/v1/wait/priorities"
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
 // NewGetIdentityRequest constructs an http.Request for the GetIdentity method
 func NewGetIdentityRequest(server string) (*http.Request, error) {
 	var err error
@@ -28038,6 +28363,24 @@ type ClientWithResponsesInterface interface {
 	//
 	// Corresponds with POST /api/v1/consumer-groups/{group}/subscription (the `UpdateSubscription` operationId).
 	UpdateSubscriptionWithResponse(ctx context.Context, group string, body UpdateSubscriptionJSONRequestBody, reqEditors ...RequestEditorFn) (*UpdateSubscriptionReply, error)
+
+	// StopConsumerWithBodyWithResponse End the waiting pops of a consumer that stops
+	//
+	// Its pops on all servers then respond at once, and later ones deliver nothing. Read those responses, and acknowledge their messages as unstarted. If a response does not come, send this again with the pop in lost. It is safe to retry.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/consumers/{id}/stop (the `StopConsumer` operationId).
+	StopConsumerWithBodyWithResponse(ctx context.Context, id string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*StopConsumerReply, error)
+
+	// StopConsumerWithResponse End the waiting pops of a consumer that stops
+	//
+	// Its pops on all servers then respond at once, and later ones deliver nothing. Read those responses, and acknowledge their messages as unstarted. If a response does not come, send this again with the pop in lost. It is safe to retry.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/consumers/{id}/stop (the `StopConsumer` operationId).
+	StopConsumerWithResponse(ctx context.Context, id string, body StopConsumerJSONRequestBody, reqEditors ...RequestEditorFn) (*StopConsumerReply, error)
 
 	// GetCronTimesWithResponse Check a cron expression
 	//
@@ -29577,6 +29920,24 @@ type ClientWithResponsesInterface interface {
 	//
 	// Corresponds with POST /api/v1/wait (the `WaitForMessages` operationId).
 	WaitForMessagesWithResponse(ctx context.Context, body WaitForMessagesJSONRequestBody, reqEditors ...RequestEditorFn) (*WaitForMessagesReply, error)
+
+	// WaitForPrioritiesWithBodyWithResponse Wait until any of several tasks has a more urgent job
+	//
+	// For a worker whose slots are all in use, and which therefore does not pop. It responds when a job is ready whose priority is above the given one, or above one that its task has had during the wait. It delivers nothing.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/wait/priorities (the `WaitForPriorities` operationId).
+	WaitForPrioritiesWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*WaitForPrioritiesReply, error)
+
+	// WaitForPrioritiesWithResponse Wait until any of several tasks has a more urgent job
+	//
+	// For a worker whose slots are all in use, and which therefore does not pop. It responds when a job is ready whose priority is above the given one, or above one that its task has had during the wait. It delivers nothing.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/wait/priorities (the `WaitForPriorities` operationId).
+	WaitForPrioritiesWithResponse(ctx context.Context, body WaitForPrioritiesJSONRequestBody, reqEditors ...RequestEditorFn) (*WaitForPrioritiesReply, error)
 
 	// GetIdentityWithResponse Get the caller's subject, roles and tenant
 	//
@@ -32849,6 +33210,110 @@ func (r UpdateSubscriptionReply) StatusCode() int {
 
 // ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
 func (r UpdateSubscriptionReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// StopConsumerReply429Headers the declared response headers of an HTTP 429 response for StopConsumer
+type StopConsumerReply429Headers struct {
+	RetryAfter *int
+}
+
+// StopConsumerReply503Headers the declared response headers of an HTTP 503 response for StopConsumer
+type StopConsumerReply503Headers struct {
+	RetryAfter *int
+}
+
+type StopConsumerReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *StopConsumerReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *StopConsumerReply503Headers
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r StopConsumerReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r StopConsumerReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r StopConsumerReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r StopConsumerReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r StopConsumerReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r StopConsumerReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r StopConsumerReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r StopConsumerReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r StopConsumerReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r StopConsumerReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r StopConsumerReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r StopConsumerReply) ContentType() string {
 	if r.HTTPResponse != nil {
 		return r.HTTPResponse.Header.Get("Content-Type")
 	}
@@ -46351,6 +46816,117 @@ func (r WaitForMessagesReply) ContentType() string {
 	return ""
 }
 
+// WaitForPrioritiesReply429Headers the declared response headers of an HTTP 429 response for WaitForPriorities
+type WaitForPrioritiesReply429Headers struct {
+	RetryAfter *int
+}
+
+// WaitForPrioritiesReply503Headers the declared response headers of an HTTP 503 response for WaitForPriorities
+type WaitForPrioritiesReply503Headers struct {
+	RetryAfter *int
+}
+
+type WaitForPrioritiesReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *PriorityWaitResponse
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *WaitForPrioritiesReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *WaitForPrioritiesReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r WaitForPrioritiesReply) GetJSON200() *PriorityWaitResponse {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r WaitForPrioritiesReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r WaitForPrioritiesReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r WaitForPrioritiesReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r WaitForPrioritiesReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r WaitForPrioritiesReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r WaitForPrioritiesReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r WaitForPrioritiesReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r WaitForPrioritiesReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r WaitForPrioritiesReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r WaitForPrioritiesReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r WaitForPrioritiesReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r WaitForPrioritiesReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
 // GetIdentityReply429Headers the declared response headers of an HTTP 429 response for GetIdentity
 type GetIdentityReply429Headers struct {
 	RetryAfter *int
@@ -48670,6 +49246,36 @@ func (c *ClientWithResponses) UpdateSubscriptionWithResponse(ctx context.Context
 		return nil, err
 	}
 	return ParseUpdateSubscriptionReply(rsp)
+}
+
+// StopConsumerWithBodyWithResponse End the waiting pops of a consumer that stops
+//
+// Its pops on all servers then respond at once, and later ones deliver nothing. Read those responses, and acknowledge their messages as unstarted. If a response does not come, send this again with the pop in lost. It is safe to retry.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/consumers/{id}/stop (the `StopConsumer` operationId).
+func (c *ClientWithResponses) StopConsumerWithBodyWithResponse(ctx context.Context, id string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*StopConsumerReply, error) {
+	rsp, err := c.StopConsumerWithBody(ctx, id, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseStopConsumerReply(rsp)
+}
+
+// StopConsumerWithResponse End the waiting pops of a consumer that stops
+//
+// Its pops on all servers then respond at once, and later ones deliver nothing. Read those responses, and acknowledge their messages as unstarted. If a response does not come, send this again with the pop in lost. It is safe to retry.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/consumers/{id}/stop (the `StopConsumer` operationId).
+func (c *ClientWithResponses) StopConsumerWithResponse(ctx context.Context, id string, body StopConsumerJSONRequestBody, reqEditors ...RequestEditorFn) (*StopConsumerReply, error) {
+	rsp, err := c.StopConsumer(ctx, id, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseStopConsumerReply(rsp)
 }
 
 // GetCronTimesWithResponse Check a cron expression
@@ -51235,6 +51841,36 @@ func (c *ClientWithResponses) WaitForMessagesWithResponse(ctx context.Context, b
 		return nil, err
 	}
 	return ParseWaitForMessagesReply(rsp)
+}
+
+// WaitForPrioritiesWithBodyWithResponse Wait until any of several tasks has a more urgent job
+//
+// For a worker whose slots are all in use, and which therefore does not pop. It responds when a job is ready whose priority is above the given one, or above one that its task has had during the wait. It delivers nothing.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/wait/priorities (the `WaitForPriorities` operationId).
+func (c *ClientWithResponses) WaitForPrioritiesWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*WaitForPrioritiesReply, error) {
+	rsp, err := c.WaitForPrioritiesWithBody(ctx, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseWaitForPrioritiesReply(rsp)
+}
+
+// WaitForPrioritiesWithResponse Wait until any of several tasks has a more urgent job
+//
+// For a worker whose slots are all in use, and which therefore does not pop. It responds when a job is ready whose priority is above the given one, or above one that its task has had during the wait. It delivers nothing.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/wait/priorities (the `WaitForPriorities` operationId).
+func (c *ClientWithResponses) WaitForPrioritiesWithResponse(ctx context.Context, body WaitForPrioritiesJSONRequestBody, reqEditors ...RequestEditorFn) (*WaitForPrioritiesReply, error) {
+	rsp, err := c.WaitForPriorities(ctx, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseWaitForPrioritiesReply(rsp)
 }
 
 // GetIdentityWithResponse Get the caller's subject, roles and tenant
@@ -54476,6 +55112,107 @@ func ParseUpdateSubscriptionReply(rsp *http.Response) (*UpdateSubscriptionReply,
 		response.Headers429 = &headers
 	case rsp.StatusCode == 503:
 		var headers UpdateSubscriptionReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseStopConsumerReply parses an HTTP response from a StopConsumerWithResponse call
+func ParseStopConsumerReply(rsp *http.Response) (*StopConsumerReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &StopConsumerReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case rsp.StatusCode == 204:
+		break // No content-type
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers StopConsumerReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers StopConsumerReply503Headers
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
@@ -67240,6 +67977,111 @@ func ParseWaitForMessagesReply(rsp *http.Response) (*WaitForMessagesReply, error
 		response.Headers429 = &headers
 	case rsp.StatusCode == 503:
 		var headers WaitForMessagesReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseWaitForPrioritiesReply parses an HTTP response from a WaitForPrioritiesWithResponse call
+func ParseWaitForPrioritiesReply(rsp *http.Response) (*WaitForPrioritiesReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &WaitForPrioritiesReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest PriorityWaitResponse
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers WaitForPrioritiesReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers WaitForPrioritiesReply503Headers
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {

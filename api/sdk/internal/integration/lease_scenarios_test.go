@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -114,24 +115,24 @@ var leaseScenarios = []scenario{
 		}, waitLimit, 20*time.Millisecond)
 		require.ElementsMatch(f, []string{"1", "1", "2"}, attempts)
 	}},
-	{name: "after a stop, a pop outlasts the acks, which may release messages to it", task: orderedTask, run: func(f *fixture) {
-		if f.language.name == "Python" {
-			f.Log("it closes only the sending half of the connection, and so receives any response")
-			return
-		}
-		resume := f.hold(func(r *request) bool { return r.Acknowledgments != nil })
-		f.push("a", "ok")
-		f.start(workerConfig{GraceMs: hourMs})
-		f.await(1, "acks 1=")
-		f.await(2, "\npop ")
+	{name: "a stop lets the server end the waiting pop", task: orderedTask, run: func(f *fixture) {
+		var lost atomic.Bool
+		f.onRequest(func(_ http.ResponseWriter, r *request) bool {
+			lost.CompareAndSwap(false, strings.Contains(r.body, `"lost"`))
+			return false
+		})
+		f.start(workerConfig{})
+		f.await(1, "\npop ")
 		f.terminate()
-		f.await(1, "stopping")
-		time.Sleep(400 * time.Millisecond) // longer than a pop would linger otherwise
-		f.push("b", "ok")
-		f.awaitLeases(2)
-		resume()
 		f.requireExit(0)
-		require.Equal(f, []string{"2"}, f.available())
+		require.Positive(f, f.count("request", "/api/v1/consumers/.*/stop"))
+		require.False(f, lost.Load(), "the worker has read the response")
+	}},
+	{name: "a stop releases a delivery that is still on its way", tier: quick, task: unorderedTask, run: func(f *fixture) {
+		f.stopDuringDelivery(true)
+	}},
+	{name: "a stop releases a delivery that never arrives", task: orderedTask, run: func(f *fixture) {
+		f.stopDuringDelivery(false)
 	}},
 	{name: "a stop in the middle of a backlog leaves no lease behind", task: orderedTask, run: func(f *fixture) {
 		f.spread(1000, "ok")
@@ -270,4 +271,35 @@ func (f *fixture) lockCursor(partition string) pgx.Tx {
 		WHERE p.name = $1 FOR UPDATE OF c`, partition)
 	require.NoError(f, err)
 	return tx
+}
+
+// stopDuringDelivery stops a worker while the proxy holds a response with a lease, which would last an hour.
+func (f *fixture) stopDuringDelivery(arrives bool) {
+	f.push("a", "ok")
+	stopped := make(chan struct{})
+	announce := sync.OnceFunc(func() { close(stopped) })
+	f.onRequest(func(w http.ResponseWriter, r *request) bool {
+		if strings.HasSuffix(r.URL.Path, "/stop") && arrives {
+			announce()
+		}
+		if !r.isPop() {
+			return false
+		}
+		response := record(r)
+		if response.Code == http.StatusOK {
+			select {
+			case <-stopped:
+			case <-f.Context().Done():
+			}
+		}
+		respond(w, response)
+		return true
+	})
+	f.start(workerConfig{LeaseMs: hourMs})
+	f.awaitLeases(1)
+	f.terminate()
+	f.requireExit(0)
+	announce()
+	require.Empty(f, f.lines("run"))
+	require.Equal(f, []string{"1"}, f.attemptsAvailable())
 }

@@ -116,7 +116,7 @@ func (d *driver) timeRequest(server http.Handler, w http.ResponseWriter, r *http
 	if response.empty {
 		took -= popWait
 	}
-	if took > popWait && r.URL.Path != "/api/v1/wait" { // idle tasks wait there for longer
+	if took > popWait && !strings.HasPrefix(r.URL.Path, "/api/v1/wait") { // tasks wait there for longer
 		d.log.add(event{Kind: "slow", Ms: int(took.Milliseconds())})
 	}
 }

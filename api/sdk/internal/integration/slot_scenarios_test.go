@@ -1,11 +1,15 @@
 package integration
 
 import (
+	"encoding/json"
 	"fmt"
+	"net/http"
 	"strings"
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/api/sdk/go/rest"
 )
 
 // slotScenarios are about the jobs that get the slots of a worker, and those that hold them when it stops.
@@ -26,8 +30,7 @@ var slotScenarios = []scenario{
 			r.awaitOutput("held-" + job + "=unstarted")
 		}
 		r.awaitLeases(1)
-		r.enqueue("mixed", "held-high-2", `{"priority":"high"}`) // its task no longer pops
-		r.awaitReports(2)
+		r.enqueueUrgent("mixed", "held-high-2") // its task no longer pops
 		for _, reference := range waiting {
 			r.awaitReason(reference, "maxRunning")
 		}
@@ -37,6 +40,30 @@ var slotScenarios = []scenario{
 			r.end(r.lines("run")[n], 1, "")
 		}
 		require.Regexp(f, `^held( held-high-.){3}( held-normal-.){2}( held-low-.){4}$`, r.handled())
+	}},
+	{name: "an urgent job passes the backlogs of 30 tasks", run: func(f *fixture) {
+		config := workerConfig{MaxRunning: 1}
+		for i := range 30 {
+			config.Tasks = append(config.Tasks, remoteTask{Name: fmt.Sprint("task-", i)})
+		}
+		r := newRemote(f, config)
+		r.enqueue("task-0", "held", `{}`)
+		r.awaitCall("held", 1)
+		for i, task := range config.Tasks {
+			r.enqueue(task.Name, fmt.Sprint("held-", i), `{}`)
+		}
+		for i := range config.Tasks { // each task has seen a job, and waits for a slot
+			r.awaitOutput(fmt.Sprintf("held-%d=unstarted", i))
+		}
+		for n, task := range []string{"task-29", "task-7", "task-20"} {
+			r.awaitLeases(1)
+			urgent := fmt.Sprint("held-urgent-", n)
+			r.enqueueUrgent(task, urgent)
+			r.end(r.lines("run")[n], 1, "")
+			r.await(n+2, "run held")
+			require.Equal(f, urgent, r.lines("run")[n+1])
+			time.Sleep(150 * time.Millisecond) // too long for leasing ahead
+		}
 	}},
 	{name: "a starting worker gives its slots to the highest priority", run: func(f *fixture) {
 		r := newRemote(f, workerConfig{MaxRunning: 4, Tasks: []remoteTask{{Name: "low", Priority: "low"}, {Name: "normal"}, {Name: "high", Priority: "high"}}})
@@ -88,8 +115,20 @@ var slotScenarios = []scenario{
 	}},
 }
 
-// awaitReports waits for further reports of the worker. When it sends one, it has applied the response to the previous one.
-func (r *remote) awaitReports(n int) {
+// enqueueUrgent enqueues a job of high priority, and waits until a request of the worker shows that it knows.
+func (r *remote) enqueueUrgent(task, name string) {
 	r.Helper()
-	r.await(r.count("request", "/api/v1/workers/.*")+n, "request /api/v1/workers/")
+	r.onRequest(func(_ http.ResponseWriter, request *request) bool {
+		var body rest.PriorityWaitRequest
+		if request.URL.Path == "/api/v1/wait/priorities" && json.Unmarshal([]byte(request.body), &body) == nil {
+			for _, known := range body.Tasks {
+				if known.Queue == task && known.Priority == "high" {
+					r.output.addLine("knows", name)
+				}
+			}
+		}
+		return false
+	})
+	r.enqueue(task, name, `{"priority":"high"}`)
+	r.await(1, "knows "+name)
 }

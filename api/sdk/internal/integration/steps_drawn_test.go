@@ -2,7 +2,6 @@ package integration
 
 import (
 	"fmt"
-	"net/http"
 	"os"
 	"regexp"
 	"slices"
@@ -99,19 +98,11 @@ func (env *stepEnvironment) stopAt(t *testing.T, program statement, points []str
 	for _, j := range jobs {
 		c.eventually(j.point, func() bool { return j.hasHappened.Load() || j.hasEnded() })
 	}
-	control := func(action string) {
-		for _, task := range []string{"hooked", "plain"} {
-			require.Equal(t, http.StatusOK, c.request("POST", "/resources/queues/"+task+"/"+action, nil, nil))
-		}
-	}
-	// A job that becomes ready just as the worker abandons its last pop would wait for its lease, which lasts an hour here.
-	control("pause")
 	stops := strings.Count(env.shared.output.String(), "stopping")
 	env.shared.terminate()
 	c.eventually("the worker's stop", func() bool { return strings.Count(env.shared.output.String(), "stopping") > stops })
 	proceed()
 	env.shared.requireExit(0)
-	control("resume")
 	env.startWorker(env.shared, sharedTasks...)
 	for _, j := range jobs {
 		j.check()

@@ -2,7 +2,7 @@
 
 import asyncio
 import contextlib
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable
 
 _TICK = 0.025  # a timer that is later than this shows that the event loop was blocked
 # If it stays blocked, a wait ends after this many further seconds, but gets at least this many turns.
@@ -19,8 +19,6 @@ class Interrupter(asyncio.Event):
     def __init__(self) -> None:
         super().__init__()
         self._lingers: dict[asyncio.Timeout, float] = {}
-        # The time that a wait may linger begins again whenever this returns another value, or NaN.
-        self.progress: Callable[[], float] = lambda: 0
 
     def set(self) -> None:
         if not self.is_set():
@@ -31,15 +29,12 @@ class Interrupter(asyncio.Event):
     def _expire(self, timeout: asyncio.Timeout, linger: float) -> None:
         """End a wait after linger seconds, but not before the event loop could read a response that has arrived."""
         loop = asyncio.get_running_loop()
-        end, seen = loop.time() + linger, self.progress()
+        end = loop.time() + linger
 
         def tick(due: float, punctual: int, ticks: int) -> None:
-            nonlocal end, seen
             if timeout not in self._lingers:
                 return
             now = loop.time()
-            if self.progress() != seen:
-                end, seen = now + linger, self.progress()
             punctual = punctual + 1 if now - due < _TICK else 0
             if not linger or (now >= end and punctual >= 2) or (now >= end + _MOST_BLOCKED and ticks >= _LEAST_TICKS):
                 timeout.reschedule(now)

@@ -15,12 +15,12 @@ import httpx
 from .._core._exchange import Exchange, Request, members
 from .._core._http import transient
 from .._core._types import RegentError
+from .._worker._base import STOP_TIME
 from .._worker._options import default_name
 from .._worker._worker import Worker
 
 _REPORT_INTERVAL = 15  # the server lists a worker for four times as long
-CHANGE_INTERVAL = 2  # how soon it reports again if it has become full or free, or needs the priorities of waiting jobs
-REMOVAL_TIME = 1  # how long the end of a worker may wait for its last report, and for its removal from the list
+CHANGE_INTERVAL = 2  # how soon it reports again if it has become full or free
 _REPORT_TIMEOUT = 15
 _ALIVE_INTERVAL = 5
 
@@ -60,7 +60,6 @@ class Reporter:
         try:
             response = yield Request(self._path, body, method="PUT", timeout=_REPORT_TIMEOUT)
             warnings = response["warnings"]
-            self._rank(loops, response.get("priorities", {}))
         except RegentError as error:
             if transient(error) or error.status >= 500:
                 return
@@ -72,16 +71,10 @@ class Reporter:
                 _log.warning("regent: worker has a warning: %s", warning)
         self._logged = warnings
 
-    def _rank(self, loops: Sequence[Worker], priorities: Mapping[str, str]) -> None:
-        for loop in loops:
-            if loop.share and loop.options.queue in priorities:
-                loop.share.note_ready(priorities[loop.options.queue])
-                self._due = -math.inf
-
     def remove(self) -> Exchange[None]:
         """Leave the list. The client may have been closed, if the worker did not wait for this."""
         with contextlib.suppress(RegentError, httpx.HTTPError, ValueError, RuntimeError):
-            yield Request(self._path, method="DELETE", timeout=REMOVAL_TIME)
+            yield Request(self._path, method="DELETE", timeout=STOP_TIME)
 
     def show_alive(self) -> None:
         """Write the file if it is due. The server is not asked, because restarting workers would not end an outage."""

@@ -1,5 +1,6 @@
 """One run of a worker for several queues. It runs the loop of consume for each handler, and stops them together."""
 
+import abc
 import asyncio
 import contextlib
 import contextvars
@@ -24,17 +25,19 @@ from .._transport._hangup import Hangup
 from .._transport._request_log import hide_requests
 from .._transport._requests import Requests
 from .._worker._abandon import HandlersAbandoned
+from .._worker._base import STOP_TIME
 from .._worker._calls import Calls
 from .._worker._exits import ends_consume
 from .._worker._idle import IdleTasks
 from .._worker._lifetime import Lifetime
 from .._worker._options import Options
+from .._worker._priorities import Priorities
 from .._worker._proxy import ProxyOutage
 from .._worker._slots import Share, Slots
 from .._worker._task_failure import HOOKS
 from .._worker._threads import BlockingWorker, ThreadedWorker
 from .._worker._worker import Worker as Loop
-from ._report import CHANGE_INTERVAL, REMOVAL_TIME, Reporter
+from ._report import CHANGE_INTERVAL, Reporter
 from ._shared_loop import SharedLoop
 from ._signals import Signals, exit_soon
 
@@ -76,7 +79,7 @@ class Declaration:
     outage: ProxyOutage = field(default_factory=ProxyOutage)
 
 
-class _Supervisor:
+class _Supervisor(abc.ABC):
     """The decisions that both clients share."""
 
     lifetime: Lifetime | None = None
@@ -100,6 +103,7 @@ class _Supervisor:
         self._task_loops: list[Loop] = []
         self._slots: Slots | None = None
         self._idle: IdleTasks | None = None
+        self._priorities: Priorities | None = None
         self._errors: list[BaseException] = []
         self._stopping = threading.Event()
         # The consumers wait for the schedules, so that an invalid one ends the worker before any handler has run. They
@@ -111,9 +115,7 @@ class _Supervisor:
         self._first_report_due = time.monotonic() + _FIRST_REPORT_TIME
 
     @contextlib.contextmanager
-    def _supervising(
-        self, consumers: list[Consumer], no_signals: bool, start_waiting: Callable[[IdleTasks], object]
-    ) -> Iterator[None]:
+    def _supervising(self, consumers: list[Consumer], no_signals: bool) -> Iterator[None]:
         hooks = {f"{consumer.options.queue}.{hook}" for consumer in consumers for hook in HOOKS}
         self._has_several_queues = len({consumer.options.queue for consumer in consumers} - hooks) > 1
         if slots := next((consumer.slots for consumer in consumers if consumer.slots), None):
@@ -121,10 +123,17 @@ class _Supervisor:
             slots.expect({q: definitions.get(q, {}).get("jobs", {}).get("priority", "normal") for q in queues})
         with contextlib.nullcontext() if no_signals else self._signals.handle(), contextlib.ExitStack() as stack:
             if len(tasks := [consumer.options for consumer in consumers if consumer.is_task]) > 1:
-                self._idle = stack.enter_context(contextlib.closing(IdleTasks(tasks, start_waiting)))
+                self._idle = stack.enter_context(contextlib.closing(IdleTasks(tasks, self._start_waiting)))
+                if slots:
+                    groups = {task.queue: task.group for task in tasks}
+                    self._priorities = stack.enter_context(contextlib.closing(Priorities(slots, groups)))
             yield
         self._log_signal()  # idle loops can notice a signal and end between two polls
         self._raise_error()
+
+    @abc.abstractmethod
+    def _start_waiting(self, waiter: IdleTasks | Priorities) -> None:
+        """Run the requests of a waiter in the background."""
 
     def _add(self, consumer: Consumer, loop: Loop) -> None:
         consumer.options.stop, loop.lifetime = self._stopping, self.lifetime
@@ -171,6 +180,8 @@ class _Supervisor:
             self._cancel()
         if self._slots and not self._stopping.is_set():
             self._slots.check_stall()
+            if self._priorities and self._priorities.begin():
+                self._start_waiting(self._priorities)
             if self._slots.is_hopeless():
                 self._stopping.set()
         return not second or time.monotonic() < second + _FORCED_STOP_TIME
@@ -245,7 +256,7 @@ class BlockingSupervisor(_Supervisor):
 
     def run(self, consumers: list[Consumer], no_signals: bool) -> None:
         threads: list[threading.Thread] = []
-        with self._supervising(consumers, no_signals, self._start_waiting):
+        with self._supervising(consumers, no_signals):
             try:
                 self._poll()
                 self._start("the schedules", self._declare)
@@ -273,9 +284,9 @@ class BlockingSupervisor(_Supervisor):
         if shared:
             threads.append(self._start("the tasks", functools.partial(shared.run, sharing)))
 
-    def _start_waiting(self, idle: IdleTasks) -> None:
-        idle.hangup = idle.hangup or Hangup()
-        self._start("the idle tasks", functools.partial(_exchange.run, self._once, idle.requests()))
+    def _start_waiting(self, waiter: IdleTasks | Priorities) -> None:
+        waiter.hangup = waiter.hangup or Hangup()
+        self._start("the wait for jobs", functools.partial(_exchange.run, self._once, waiter.requests()))
 
     def _exit(self, error: BaseException) -> None:
         self._errors.append(error)
@@ -310,7 +321,7 @@ class BlockingSupervisor(_Supervisor):
             yield
         finally:
             ended.set()
-        thread.join(0 if self._signals.second else REMOVAL_TIME)
+        thread.join(0 if self._signals.second else STOP_TIME)
 
     def _join(self, threads: list[threading.Thread]) -> None:
         while any(thread.is_alive() for thread in threads) and self._poll():
@@ -345,13 +356,14 @@ class BlockingSupervisor(_Supervisor):
 class AsyncSupervisor(_Supervisor):
     """Gives each loop a task."""
 
-    _waiting: asyncio.Task[None] | None = None  # for the idle tasks
+    _waiting: dict[IdleTasks | Priorities, asyncio.Task[None]]
 
     async def run(self, consumers: list[Consumer], no_signals: bool) -> None:
         tasks: list[asyncio.Task[None]] = []
+        self._waiting = {}
         keep = next((consumer.slots.limit for consumer in consumers if consumer.slots), math.inf)
         threads = GrowingPool(self._errors.append, _django.end_thread, keep=keep)
-        with self._supervising(consumers, no_signals, self._start_waiting):
+        with self._supervising(consumers, no_signals):
             self._poll()
             setting = asyncio.create_task(self._declare())
             try:
@@ -373,11 +385,11 @@ class AsyncSupervisor(_Supervisor):
             finally:
                 setting.cancel()
                 threads.close()
-                if self._waiting:
-                    self._waiting.cancel()
+                for waiting in self._waiting.values():
+                    waiting.cancel()
 
-    def _start_waiting(self, idle: IdleTasks) -> None:
-        self._waiting = asyncio.create_task(_exchange.run_async(self._once, idle.requests()))
+    def _start_waiting(self, waiter: IdleTasks | Priorities) -> None:
+        self._waiting[waiter] = asyncio.create_task(_exchange.run_async(self._once, waiter.requests()))
 
     @contextlib.asynccontextmanager
     async def _listed(self) -> AsyncIterator[None]:
@@ -397,7 +409,7 @@ class AsyncSupervisor(_Supervisor):
             yield
             ended.set()
             if not self._signals.second:  # a report that is under way could list the worker again after its removal
-                await asyncio.wait([task], timeout=REMOVAL_TIME)
+                await asyncio.wait([task], timeout=STOP_TIME)
         finally:
             task.cancel()
         if not self._signals.second:

@@ -28,6 +28,9 @@ from ._options import Options
 from ._proxy import ProxyOutage
 from ._slots import Share
 
+STOP_TIME = 1.0
+"""For how many seconds a stopping worker waits for each last response: to its pop, its report and its notices."""
+
 _log = logging.getLogger("regent")
 
 
@@ -41,11 +44,8 @@ class _SelfEndingTask(asyncio.Task[Any]):
 class WorkerBase:
     """The settings of a worker, its stop, its tasks and requests, and the handling of errors."""
 
-    pop_linger: float = 0.25
-    """How many seconds a pop may continue after a stop.
-
-    If it were interrupted while its response is under way, its leases could not be released.
-    """
+    pop_linger: float = STOP_TIME
+    """How many seconds a pop may continue after a stop."""
 
     threads: Pool | None = None
     """Runs the handler, unless that is called on the event loop."""

@@ -4,10 +4,10 @@ import asyncio
 import contextlib
 import functools
 import itertools
-import math
 import operator
 import random
 import time
+import uuid
 from typing import Any
 
 import httpx
@@ -15,8 +15,10 @@ import httpx
 from .._core import _slashes
 from .._core._decode import decode_pop
 from .._core._exchange import segment
+from .._core._http import transient
+from .._core._types import RegentError
 from .._core._waiting import Interrupted
-from ._base import WorkerBase
+from ._base import STOP_TIME, WorkerBase
 from ._controls import HOLD_TIME, SHARE_INTERVAL, Controls
 from ._dispatch import Dispatcher
 from ._lease import Lease
@@ -48,9 +50,9 @@ class Fetcher:
         self._permitted = self._timely = worker.options.batch or _DEFAULT_BATCH
         self._unchecked_slashes = "/" in worker.options.queue
         self._gate_timer: asyncio.TimerHandle | None = None
-        # After a stop, a pop outlasts the acks, because the messages that they release may go to it.
-        count = dispatcher.count
-        worker.stopping.progress = lambda: math.nan if count["finishing"] + count["finished"] else count["ended"]
+        self._id = str(uuid.uuid4())  # names the loop in its pops
+        self._number = 0  # counts them
+        self._is_unanswered = False  # the latest may have leases that the worker has not received
 
     def reconsider(self) -> None:
         """Start the next pop if it can be made now."""
@@ -94,10 +96,24 @@ class Fetcher:
             self._timely = max(int(ROTATION_TIME * lease.completed / max(now - lease.first_call, 1e-9)), 1)
 
     async def close(self) -> None:
-        """Wait for the last pop of a worker that is stopping."""
+        """Wait for the last pop of a worker that is stopping.
+
+        An interrupted pop could have leases on their way, so the server ends its wait instead. If there is still no
+        response, the server releases them.
+        """
+        await self._announce_stop({})
         while self._is_in_flight:
             self._returned.clear()
             await self._returned.wait()
+        await self._announce_stop({"lost": [self._number]})
+
+    async def _announce_stop(self, body: dict[str, list[int]]) -> None:
+        """Tell the server of the stop if a pop has no response. After a failure, its leases expire instead."""
+        if self._is_unanswered:
+            worker, path = self._worker, f"/api/v1/consumers/{self._id}/stop"
+            # The application may have closed the client.
+            with contextlib.suppress(RegentError, httpx.HTTPError, Interrupted, RuntimeError):
+                await worker.stopping.limit(worker.request("POST", path, json=body, timeout=STOP_TIME), STOP_TIME)
 
     def _plan(self) -> int:
         """Return the number of leases for the next pop, which is 0 if there should be none yet."""
@@ -186,6 +202,7 @@ class Fetcher:
             self._unchecked_slashes = False
         path = "/api/v1/pop/queue/" + segment(options.queue)
         batch = min(self._permitted, self._timely)
+        self._number += 1
         params = {
             "batch": batch,
             "partitions": 1,
@@ -195,6 +212,8 @@ class Fetcher:
             "leaseSeconds": worker.lease_seconds,
             "subscriptionMode": options.subscription_mode,
             "worker": options.name,
+            "consumerId": self._id,
+            "popNumber": self._number,
             "isolateCrashes": True,
             "unorderedBatch": batch if worker.batches else 1,  # a job must not wait for another one in its lease
             **({} if options.retries else {"refuseJobs": True}),
@@ -205,12 +224,19 @@ class Fetcher:
 
         async def attempt() -> tuple[dict[str, Any], Instant]:
             await worker.require_release()
-            sent = Instant.now()
+            if worker.stopping.is_set():  # close may have missed this pop
+                raise Interrupted("the consumer is stopping")
+            sent, self._is_unanswered = Instant.now(), True
             response = await worker.pop(path, params)
+            self._is_unanswered = False
             response.stream = httpx.ByteStream(b"")  # it refers to the response, which would keep the content alive
             return decode_pop(response.content) if response.content else {}, sent
 
-        return await worker.retry(attempt, worker.stopping, worker.pop_linger)
+        try:
+            return await worker.retry(attempt, worker.stopping, worker.pop_linger)
+        except RegentError as error:
+            self._is_unanswered &= transient(error)
+            raise
 
     async def _check_slashes(self) -> None:
         await self._worker.require_release()

@@ -85,6 +85,12 @@ class Slots:
             return None
         return "abandoned" if any(share.hung for share in self._shares) else "maxRunning"
 
+    def contestants(self) -> list[tuple[Share, str]]:
+        """If several tasks want a slot, return those whose jobs can differ in priority, each with its present one."""
+        with self._lock:
+            shares = [share for share in self._shares if not share.keyed] if len(self._wanting) > 1 else []
+            return [(share, ("low", "normal", "high")[share.rank + 1]) for share in shares]
+
     def is_hopeless(self) -> bool:
         """Report whether jobs wait and abandoned handlers keep all slots. Only the end of the process frees those."""
         is_needed = self._stalled and bool(self._wanting or self._returning)
@@ -203,7 +209,7 @@ class Share:
 
     def __init__(self, slots: Slots, task: str, keyed: str | None):
         self.slots, self.task = slots, task
-        self._keyed = keyed  # the priority of a task with a key, whose jobs have none
+        self.keyed = keyed  # the priority of a task with a key, whose jobs have none
         self.loop: asyncio.AbstractEventLoop | None = None
         self.wake: Callable[[], None] = lambda: None  # makes the loop use a new slot; any thread can call it
         slots._shares.append(self)
@@ -253,13 +259,13 @@ class Share:
     def note_popped(self, priority: str) -> bool:
         """Take the task's rank from its latest job, and report whether the rank has fallen."""
         with self.slots._lock:
-            before, self.rank = self.rank, _RANKS.get(self._keyed or priority, 0)
+            before, self.rank = self.rank, _RANKS.get(self.keyed or priority, 0)
             return self.rank < before
 
     def note_ready(self, priority: str) -> None:
         """Raise the rank to that of a job which the server has ready."""
         with self.slots._lock:
-            self.rank = max(self.rank, _RANKS.get(self._keyed or priority, 0))
+            self.rank = max(self.rank, _RANKS.get(priority, 0))
 
     def is_unread(self) -> bool:
         return self.task in self.slots._unread

@@ -22,6 +22,7 @@ from .._core._waiting import Interrupted
 from .._django_support import _django
 from .._transport._hangup import Hangup
 from .._transport._requests import Requests
+from ._base import STOP_TIME
 from ._calls import Calls
 from ._options import Options
 from ._worker import Worker
@@ -68,7 +69,7 @@ class ThreadedWorker(Worker):
             for hangup in self._hangups:
                 hangup.request()
 
-        self.loop.call_later(Worker.pop_linger, hang_up)
+        self.loop.call_later(STOP_TIME, hang_up)
         await super()._close()
 
     async def run_exchange[T](self, caller: Caller, exchange: Exchange[T]) -> T:

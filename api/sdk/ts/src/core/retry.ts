@@ -4,6 +4,9 @@ import { RegentError, UNSUPPORTED } from './errors.js';
 /** How long a worker waits for a response, in addition to a pop's wait. */
 export const RESPONSE_TIMEOUT_MS = 60_000;
 
+/** How long a stopping worker waits for each of its last responses: to its pop, its report and its notices. */
+export const STOP_MS = 1000;
+
 /** Node runs a timer with a longer delay at once. */
 const MAX_TIMER_MS = 2 ** 31 - 1;
 
@@ -52,16 +55,15 @@ export function after(ms: number, action: () => void): () => void {
 
 /**
  * Is after, but lets the event loop read the responses that have arrived while it was blocked. Node runs the timers that
- * have become due meanwhile first. The time begins again whenever progress returns another value, or NaN.
+ * have become due meanwhile first.
  */
-function afterReading(ms: number, action: () => void, progress = () => 0): () => void {
-  let [end, seen] = [performance.now() + ms, progress()];
+function afterReading(ms: number, action: () => void): () => void {
+  const end = performance.now() + ms;
   let cancel: () => void;
   const wait = (punctual: number, ticks: number) => {
     const due = performance.now() + TICK_MS;
     cancel = after(TICK_MS, () => {
       const now = performance.now();
-      if (progress() !== seen) [end, seen] = [now + ms, progress()];
       punctual = now - due < TICK_MS ? punctual + 1 : 0;
       if ((now >= end && punctual >= 2) || (now >= end + MOST_BLOCKED_MS && ticks >= LEAST_TICKS)) action();
       else wait(punctual, ticks + 1);
@@ -88,11 +90,11 @@ export function forwardAbort(source: AbortSignal | undefined, target: AbortContr
 
 /** Makes a request that is aborted after timeoutMs, or lingerMs after the signal is aborted. */
 export async function bounded<R>(
-  limits: { timeoutMs: number; signal?: AbortSignal; lingerMs?: number; progress?: () => number },
+  limits: { timeoutMs: number; signal?: AbortSignal; lingerMs?: number },
   request: (signal: AbortSignal) => Promise<R>,
 ): Promise<R> {
   const controller = new AbortController();
-  const unlink = forwardAbort(limits.signal, controller, limits.lingerMs, (ms, abort) => afterReading(ms, abort, limits.progress));
+  const unlink = forwardAbort(limits.signal, controller, limits.lingerMs, afterReading);
   const timer = setTimeout(() => controller.abort(new Error('the request timed out')), Math.min(limits.timeoutMs, MAX_TIMER_MS));
   try {
     return await request(controller.signal);

@@ -4160,6 +4160,21 @@ export type PostgresStats = {
     timestamp: string;
 };
 
+export type PriorityWaitRequest = {
+    tasks: Array<TaskPriority>;
+    /**
+     * The longest wait in milliseconds.
+     */
+    timeoutMs: number;
+};
+
+export type PriorityWaitResponse = {
+    /**
+     * Each with that priority. Empty after the timeout.
+     */
+    tasks: Array<TaskPriority>;
+};
+
 export type Probe = {
     /**
      * Why the status is unavailable.
@@ -6357,6 +6372,13 @@ export type StatusWorker = {
     workerId: number;
 };
 
+export type StopRequest = {
+    /**
+     * The popNumber of each pop whose response it will not read. Their leases are released without counting a delivery, if they are among its last three.
+     */
+    lost?: Array<number>;
+};
+
 export type StoredCounts = {
     /**
      * Total without pending and dead letters.
@@ -7066,6 +7088,18 @@ export type TaskPoint = {
      * From when a job was due until its first attempt. Absent if no first attempt has ended.
      */
     waitSeconds?: Percentiles;
+};
+
+export type TaskPriority = {
+    /**
+     * Absent in queue mode.
+     */
+    consumerGroup?: string;
+    /**
+     * high, normal or low.
+     */
+    priority: string;
+    queue: string;
 };
 
 export type TaskSchedule = {
@@ -9918,6 +9952,67 @@ export type UpdateSubscriptionResponses = {
 };
 
 export type UpdateSubscriptionResponse = UpdateSubscriptionResponses[keyof UpdateSubscriptionResponses];
+
+export type StopConsumerData = {
+    /**
+     * The pops that it has given up.
+     */
+    body: StopRequest;
+    path: {
+        /**
+         * The consumerId of its pops.
+         */
+        id: string;
+    };
+    query?: never;
+    url: '/api/v1/consumers/{id}/stop';
+};
+
+export type StopConsumerErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type StopConsumerError = StopConsumerErrors[keyof StopConsumerErrors];
+
+export type StopConsumerResponses = {
+    /**
+     * No Content
+     */
+    204: void;
+};
+
+export type StopConsumerResponse = StopConsumerResponses[keyof StopConsumerResponses];
 
 export type GetCronTimesData = {
     body?: never;
@@ -13680,6 +13775,14 @@ export type PopDiscoveryData = {
          * Name of the consumer, which operators see as the holder of its leases. A consumer with a name receives no message that the server cannot decrypt, except with autoAck. At most 255 characters.
          */
         worker?: string;
+        /**
+         * A UUID that the consumer has chosen at its start. With it, a stop can end this pop without losing a delivery.
+         */
+        consumerId?: string;
+        /**
+         * With consumerId: counts the pops of the consumer, from 1, so that a stop can name one whose response is lost.
+         */
+        popNumber?: number;
     };
     url: '/api/v1/pop';
 };
@@ -13807,6 +13910,14 @@ export type PopQueueData = {
          * With leases: the consumer handles events, so return 409 instead of the jobs of a task that runs in this group.
          */
         refuseJobs?: boolean;
+        /**
+         * A UUID that the consumer has chosen at its start. With it, a stop can end this pop without losing a delivery.
+         */
+        consumerId?: string;
+        /**
+         * With consumerId: counts the pops of the consumer, from 1, so that a stop can name one whose response is lost.
+         */
+        popNumber?: number;
     };
     url: '/api/v1/pop/queue/{queue}';
 };
@@ -13938,6 +14049,14 @@ export type PopPartitionData = {
          * With leases: the consumer handles events, so return 409 instead of the jobs of a task that runs in this group.
          */
         refuseJobs?: boolean;
+        /**
+         * A UUID that the consumer has chosen at its start. With it, a stop can end this pop without losing a delivery.
+         */
+        consumerId?: string;
+        /**
+         * With consumerId: counts the pops of the consumer, from 1, so that a stop can name one whose response is lost.
+         */
+        popNumber?: number;
     };
     url: '/api/v1/pop/queue/{queue}/partition/{partition}';
 };
@@ -17848,6 +17967,62 @@ export type WaitForMessagesResponses = {
 };
 
 export type WaitForMessagesResponse = WaitForMessagesResponses[keyof WaitForMessagesResponses];
+
+export type WaitForPrioritiesData = {
+    /**
+     * The tasks, each with the priority of its latest job.
+     */
+    body: PriorityWaitRequest;
+    path?: never;
+    query?: never;
+    url: '/api/v1/wait/priorities';
+};
+
+export type WaitForPrioritiesErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type WaitForPrioritiesError = WaitForPrioritiesErrors[keyof WaitForPrioritiesErrors];
+
+export type WaitForPrioritiesResponses = {
+    /**
+     * The tasks that should get a slot sooner.
+     */
+    200: PriorityWaitResponse;
+};
+
+export type WaitForPrioritiesResponse = WaitForPrioritiesResponses[keyof WaitForPrioritiesResponses];
 
 export type GetIdentityData = {
     body?: never;

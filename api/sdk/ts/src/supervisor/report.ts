@@ -2,45 +2,36 @@ import { randomUUID } from 'node:crypto';
 import { closeSync, openSync, utimesSync } from 'node:fs';
 import type { Caller } from '../core/caller.js';
 import { check, messageOf } from '../core/errors.js';
-import { bounded, rejected, sleep } from '../core/retry.js';
+import { bounded, rejected, sleep, STOP_MS } from '../core/retry.js';
 import { removeWorker, reportWorker } from '../gen/sdk.gen.js';
 import type { WorkerReport } from '../gen/types.gen.js';
 import { defaultName } from '../worker/consumer.js';
-import type { Share } from '../worker/slots.js';
 
 /** How often a worker with tasks reports itself. The server lists it for four times as long. */
 const REPORT_INTERVAL_MS = 15_000;
-/** How soon it reports again if it has become full or free, or needs the priorities of waiting jobs. */
+/** How soon it reports again if it has become full or free. */
 const CHANGE_INTERVAL_MS = 2000;
-/** How long the end of a worker may wait for its last report, and for its removal from the server's list. */
-const REMOVAL_MS = 1000;
 const ALIVE_INTERVAL_MS = 5000;
 
 type Warn = (text: string, detail: unknown) => void;
 
 /** Keeps a worker in the server's list and its definitions active, until the signal is aborted. A failure stops nothing. */
-export async function report(caller: Caller, describe: () => Omit<WorkerReport, 'name'>, shares: Share[], warn: Warn, ended: AbortSignal): Promise<void> {
+export async function report(caller: Caller, describe: () => Omit<WorkerReport, 'name'>, warn: Warn, ended: AbortSignal): Promise<void> {
   const request = { client: caller.transport, path: { id: randomUUID() } };
   const name = defaultName();
   let logged: string[] = [];
   const reasons = () => describe().tasks.map(({ waitsFor }) => waitsFor).join();
   let reported: string;
-  let priorities: Record<string, string>;
   do {
-    [reported, priorities] = [reasons(), {}];
-    const send = async (signal: AbortSignal) => {
-      const response = check(await reportWorker({ ...request, body: { name, ...describe() }, signal }));
-      priorities = response?.priorities ?? {};
-      for (const share of shares) if (Object.hasOwn(priorities, share.task)) share.noteReady(priorities[share.task]);
-      return response?.warnings;
-    };
+    reported = reasons();
+    const send = async (signal: AbortSignal) => check(await reportWorker({ ...request, body: { name, ...describe() }, signal }))?.warnings;
     // The removal could overtake an interrupted report, which would then list the worker again.
-    const warnings = await bounded({ timeoutMs: REPORT_INTERVAL_MS, signal: ended, lingerMs: REMOVAL_MS }, send)
+    const warnings = await bounded({ timeoutMs: REPORT_INTERVAL_MS, signal: ended, lingerMs: STOP_MS }, send)
       .catch((error: unknown) => (rejected(error) ? [`it cannot report itself: ${messageOf(error)}`] : undefined));
     for (const warning of warnings ?? []) if (!logged.includes(warning)) warn('worker has a warning', warning);
     logged = warnings ?? logged;
-  } while (await awaitReport(() => Object.keys(priorities).length > 0 || reasons() !== reported, ended));
-  await bounded({ timeoutMs: REMOVAL_MS }, (signal) => removeWorker({ ...request, signal })).catch(() => undefined);
+  } while (await awaitReport(() => reasons() !== reported, ended));
+  await bounded({ timeoutMs: STOP_MS }, (signal) => removeWorker({ ...request, signal })).catch(() => undefined);
 }
 
 /** Reports whether the signal is still active when the next report is due. */

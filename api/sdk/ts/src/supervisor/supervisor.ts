@@ -14,6 +14,7 @@ import type { ConsumeOptions, WorkerOptions } from '../worker/consumer.js';
 import { IdleTasks } from '../worker/idle.js';
 import { log } from '../worker/log.js';
 import { ProxyOutage } from '../worker/proxy.js';
+import { followPriorities } from '../worker/priorities.js';
 import { Slots } from '../worker/slots.js';
 import { withoutHookSuffix } from '../worker/task-failure.js';
 import { Worker as Loop } from '../worker/worker.js';
@@ -111,6 +112,7 @@ export class Supervisor {
     const unwatch = this.slots?.watch(warn, () => stopping.abort());
     try {
       void showAlive(warn, this.ended.signal);
+      if (this.slots) void followPriorities(this.caller.transport, this.slots, stopping.signal);
       const ended = this.runAll();
       await Promise.race([ended, once(forced.signal, 'abort').then(() => settlesWithin(ended, FORCED_STOP_MS))]);
     } finally {
@@ -163,7 +165,7 @@ export class Supervisor {
     if (this.reports || this.stopping.signal.aborted) return;
     const tasks = () => [...defined].flatMap(([{ queue, calls }, { running, waitsFor }]) => (calls.task ? [{ queue, definition: calls.task, running, waitsFor }] : []));
     const schedules = this.schedules.map(({ path }) => path);
-    this.reports = report(this.caller, () => ({ tasks: tasks(), schedules }), this.slots?.shares ?? [], this.warn, this.ended.signal);
+    this.reports = report(this.caller, () => ({ tasks: tasks(), schedules }), this.warn, this.ended.signal);
   }
 
   /** Retries as consume does, and calls onRetry before each delay. */

@@ -12,7 +12,7 @@ interface Hooks {
 }
 
 /**
- * Starts leases in the order of their arrival. There is a slot for each unit of concurrency, and a lane never runs
+ * Starts leases in the order of their pops. There is a slot for each unit of concurrency, and a lane never runs
  * in two slots. A lease that finds no slot within HOLD_MS is released for other workers, so it needs no renewal.
  * With maxRunning, a lease also needs one of the slots that all tasks share.
  */
@@ -82,6 +82,12 @@ export class Dispatcher {
       // Another worker may have a free slot.
       else if (lease.unordered && this.room === 0 && !this.pace.measured) this.release(lease);
       else this.waiting.push(lease);
+    }
+    // Pops that overlap may return in either order. The oldest lease must be the first, because only it has a timer.
+    if (leases.length > 0 && this.waiting.some(({ granted }) => granted > leases[0].granted)) {
+      this.waiting.sort((a, b) => a.granted - b.granted);
+      clearTimeout(this.timer);
+      this.timer = undefined;
     }
     this.dispatch();
   }

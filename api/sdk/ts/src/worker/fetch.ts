@@ -1,7 +1,9 @@
+import { randomUUID } from 'node:crypto';
 import { check } from '../core/errors.js';
 import { pop } from '../core/pop.js';
-import { bounded, RESPONSE_TIMEOUT_MS, sleep } from '../core/retry.js';
+import { bounded, rejected, RESPONSE_TIMEOUT_MS, sleep, STOP_MS } from '../core/retry.js';
 import { Signal } from '../core/waiting.js';
+import { stopConsumer } from '../gen/sdk.gen.js';
 import type { PopResponse } from '../gen/types.gen.js';
 import { gate } from './alone.js';
 import type { WorkerBase } from './base.js';
@@ -19,20 +21,27 @@ export const MAX_LEASES_PER_POP = 1000;
  * if acks stall and the process then dies.
  */
 const MAX_UNACKNOWLEDGED = 1000;
-/**
- * How long a pop may continue after a stop. If it were interrupted while its response is under way, its leases could
- * not be released.
- */
-const POP_LINGER_MS = 250;
-/** The wait of a pop that keeps slots from other tasks. */
+/** The wait of a pop that keeps slots from other tasks, or that overlaps another. */
 const BRIEF_WAIT_MS = 100;
 /** What a pop without a slot asks for. With only one, every job would look like a backlog. */
 const IDLE_LEASES = 2;
+/** The number of leases from which a pop takes so long that the next should not wait for it. */
+const MIN_OVERLAPPING = 800;
 
 /** Pops as many leases as the worker can start soon. */
 export class Fetcher {
   private readonly wake = new Signal();
-  private inFlight = false;
+  /** Names the loop in its pops. */
+  private readonly id = randomUUID();
+  /** Counts its pops. */
+  private number = 0;
+  /** The pops whose leases, if there are any, it has not received. */
+  private readonly unanswered = new Set<number>();
+  /** The number of running pops, and of the leases that they ask for. */
+  private inFlight = 0;
+  private requested = 0;
+  /** Whether the latest pop received all the leases that it asked for. */
+  private backlog = false;
   // A pop asks for the lower of these numbers of messages per lease; see fitBatch.
   private permitted: number;
   private timely: number;
@@ -49,14 +58,27 @@ export class Fetcher {
   async run(): Promise<void> {
     const { signal } = this.worker.stopping;
     signal.addEventListener('abort', () => this.wake.send());
-    let latest: Promise<void> | undefined;
+    const pops = new Set<Promise<void>>();
     for (; await gate.awaitOpen(signal); await this.wake.wait()) {
-      const leases = this.plan();
+      const leases = Math.min(this.plan(), MAX_LEASES_PER_POP);
       if (leases === 0) continue;
-      this.inFlight = true;
-      latest = this.fetch(leases, leases > this.dispatcher.free);
+      this.inFlight++;
+      this.requested += leases;
+      const running = this.fetch(leases, leases > this.dispatcher.free).finally(() => pops.delete(running));
+      pops.add(running);
+      this.reconsider();
     }
-    await latest;
+    // An interrupted pop could have leases on their way, so the server ends its wait instead.
+    await Promise.all([this.announceStop(), ...pops]);
+    await this.announceStop([...this.unanswered]);
+  }
+
+  /** Tells the server of the stop if a pop has no response. It releases the leases of the lost ones; after a failure, they expire instead. */
+  private async announceStop(lost?: number[]): Promise<void> {
+    if (this.unanswered.size === 0) return;
+    const { client, stopping } = this.worker;
+    const limits = { timeoutMs: RESPONSE_TIMEOUT_MS, signal: stopping.signal, lingerMs: STOP_MS };
+    await bounded(limits, (signal) => stopConsumer({ client, path: { id: this.id }, body: { lost }, signal })).catch(() => undefined);
   }
 
   /** Wakes the loop if it can pop now. */
@@ -85,11 +107,15 @@ export class Fetcher {
   /** Returns the number of leases for the next pop, which is 0 if there should be none yet. */
   private plan(): number {
     const { free, waiting, count, pace, late } = this.dispatcher;
-    if (this.inFlight || count.finishing + count.finished >= MAX_UNACKNOWLEDGED || late.size > 0) return 0;
+    if (this.inFlight > Number(this.backlog && !this.worker.share) || count.finishing + count.finished >= MAX_UNACKNOWLEDGED || late.size > 0) return 0;
     const ahead = Math.min(pace.ahead, this.controls.share);
     if (this.worker.share) return this.planShared(this.worker.share, ahead);
+    if (this.inFlight > 0) {
+      const missing = ahead - waiting.length - this.requested;
+      return missing >= MIN_OVERLAPPING ? missing : 0;
+    }
     // While a slot is free, any waiting lease waits for its lane.
-    if (free > 0) return Math.min(free + ahead, MAX_LEASES_PER_POP);
+    if (free > 0) return free + ahead;
     // Refilling any earlier would make many small pops.
     return waiting.length <= ahead / 2 ? ahead - waiting.length : 0;
   }
@@ -99,7 +125,7 @@ export class Fetcher {
     const { free, room, waiting, pace } = this.dispatcher;
     const available = share.slots.free > 0;
     const ahead = Math.min(mostAhead, pace.aheadWith(share.held || Number(available)));
-    if (free > 0) return Math.min(free + ahead, MAX_LEASES_PER_POP);
+    if (free > 0) return free + ahead;
     if (waiting.length > 0 || share.expected > 0 || room === 0) return waiting.length <= ahead / 2 ? ahead - waiting.length : 0;
     return available ? Math.min(room, IDLE_LEASES) + ahead : 1;
   }
@@ -110,15 +136,16 @@ export class Fetcher {
     const { options, stopping, share, idleTasks } = this.worker;
     if (dispatcher.pace.ahead > 0 && controls.shareOutdated) {
       await controls.refresh();
-      this.inFlight = false;
+      this.inFlight--;
+      this.requested -= count;
       return this.reconsider(); // the planned pop is out of date
     }
     const started = performance.now();
-    const brief = share !== undefined && (share.expected > 0 || dispatcher.free > 0 || share.isUnread);
+    const brief = share ? share.expected > 0 || dispatcher.free > 0 || share.isUnread : this.inFlight > 1;
     if (share) share.polling = !brief;
     let leases: Lease[] = [];
     try {
-      leases = await this.pop(count, ahead, brief ? Math.min(options.waitMs, share.isUrgent ? 0 : BRIEF_WAIT_MS) : options.waitMs);
+      leases = await this.pop(count, ahead, brief ? Math.min(options.waitMs, share?.isUrgent ? 0 : BRIEF_WAIT_MS) : options.waitMs);
     } catch (error) {
       if (!stopping.signal.aborted) this.worker.fail(error);
     }
@@ -131,7 +158,9 @@ export class Fetcher {
       dispatcher.pace.reset(); // the measurements are no longer recent
     }
     if (share) this.updateShare(share, leases, count);
-    this.inFlight = false;
+    this.inFlight--;
+    this.requested -= count;
+    this.backlog = leases.length >= count;
     dispatcher.add(leases);
     share?.slots.markRead(share.task);
   }
@@ -150,22 +179,26 @@ export class Fetcher {
     const { caller, client, queue, options, stopping } = this.worker;
     const { group, name, subscriptionMode, leaseSeconds, conflation } = options;
     const batch = Math.min(this.permitted, this.timely);
+    const popNumber = ++this.number;
     const query = {
+      consumerId: this.id, popNumber,
       consumerGroup: group, subscriptionMode, batch, partitions: 1, leases, leaseAhead: ahead || undefined,
       wait: true, timeout: waitMs, leaseSeconds, worker: name, isolateCrashes: true, conflation: conflation || undefined,
       refuseJobs: !this.worker.isTask || undefined,
       unorderedBatch: this.worker.batches ? batch : 1, // a job must not wait for another one in its lease
     };
-    // After a stop, the pop outlasts the acks, because the messages that they release may go to it.
-    const { count } = this.dispatcher;
-    const progress = () => (count.finishing + count.finished > 0 ? NaN : count.ended);
-    const limits = { timeoutMs: waitMs + RESPONSE_TIMEOUT_MS, signal: stopping.signal, lingerMs: POP_LINGER_MS, progress };
+    const limits = { timeoutMs: waitMs + RESPONSE_TIMEOUT_MS, signal: stopping.signal, lingerMs: STOP_MS };
     let sent!: Instant;
     const send = (signal: AbortSignal) => caller.guarded({ queue }, signal, () => {
       sent = new Instant();
       return pop({ client, path: { queue }, query, signal });
     });
-    const response = await this.worker.retry(stopping.signal, async () => check(await bounded(limits, send)));
+    this.unanswered.add(popNumber);
+    const response = await this.worker.retry(stopping.signal, async () => check(await bounded(limits, send))).catch((error: unknown) => {
+      if (rejected(error)) this.unanswered.delete(popNumber);
+      throw error;
+    });
+    this.unanswered.delete(popNumber);
     const popped: Partial<PopResponse> = response ?? {};
     if (conflation && popped.conflationConflict) {
       // The dispatcher releases the leases of a worker that is stopping.

@@ -45,9 +45,9 @@ export class IdleTasks {
     loop.stopping.signal.addEventListener('abort', () => this.wake(loop));
   }
 
-  /** Records that a task has received jobs. */
+  /** Records that a task has received jobs. Another of its pops may be parked. */
   markBusy(loop: Loop): void {
-    this.idle.delete(loop);
+    this.wake(loop);
   }
 
   /** Records that the pop of a task has waited in vain, and resolves when the task should pop again. */

@@ -1,7 +1,7 @@
 /** How much work a worker leases beyond its free slots. */
 const AHEAD_MS = 100;
 /** Limits the number of those leases. */
-const MAX_AHEAD = 800;
+const MAX_AHEAD = 2000;
 /**
  * How long a partition keeps a slot. The server may serve it once more before a partition that has become ready
  * meanwhile, which therefore waits for up to twice this time.

@@ -52,6 +52,8 @@ export class Slots {
   /** The highest among the tasks, if they differ. */
   private topRank = -Infinity;
   private headStartTimer?: NodeJS.Timeout;
+  /** Called whenever several shares have been left wanting. */
+  onContest?: () => void;
 
   constructor(private readonly limit: number) {
     this.free = limit;
@@ -92,6 +94,7 @@ export class Slots {
       if (loan) loan.repay();
       else this.grant(this.next(), caller);
     }
+    if (this.wanting.size > 1) this.onContest?.();
   }
 
   /** Takes the priorities of all tasks, before any has started. */
@@ -174,7 +177,8 @@ export class Share {
     /** Makes the loop use a new slot. */
     readonly wake: () => void,
     /** The priority of a task with a key, whose jobs have none. */
-    private readonly keyed?: string | null,
+    readonly keyed?: string | null,
+    readonly group?: string,
   ) {
     slots.shares.push(this);
   }
@@ -202,7 +206,7 @@ export class Share {
 
   /** Raises the rank to that of a job which the server has ready. */
   noteReady(priority: string): void {
-    this.rank = Math.max(this.rank, RANKS.get(this.keyed ?? priority) ?? 0);
+    this.rank = Math.max(this.rank, RANKS.get(priority) ?? 0);
   }
 
   /** Leaves a slot to a handler that is abandoned but still running. */

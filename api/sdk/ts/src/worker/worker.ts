@@ -52,7 +52,7 @@ export class Worker extends WorkerBase {
   /** Makes a loop that has not started use the slots of all tasks. */
   join(slots: Slots): void {
     const jobs = this.calls.task?.jobs;
-    this.share = new Share(slots, this.queue, () => this.dispatcher.dispatch(), jobs?.needsPartition ? jobs.priority : undefined);
+    this.share = new Share(slots, this.queue, () => this.dispatcher.dispatch(), jobs?.needsPartition ? jobs.priority : undefined, this.options.group);
   }
 
   /** The number of leases whose handlers are running. */

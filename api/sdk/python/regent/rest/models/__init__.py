@@ -232,6 +232,8 @@ lazy from .postgres_stats_hot_updates_item import PostgresStatsHotUpdatesItem
 lazy from .postgres_stats_index_cache_item import PostgresStatsIndexCacheItem
 lazy from .postgres_stats_table_cache_item import PostgresStatsTableCacheItem
 lazy from .postgres_stats_table_sizes_item import PostgresStatsTableSizesItem
+lazy from .priority_wait_request import PriorityWaitRequest
+lazy from .priority_wait_response import PriorityWaitResponse
 lazy from .probe import Probe
 lazy from .probe_status import ProbeStatus
 lazy from .process_metrics import ProcessMetrics
@@ -351,6 +353,7 @@ lazy from .status_leases import StatusLeases
 lazy from .status_letters import StatusLetters
 lazy from .status_messages import StatusMessages
 lazy from .status_worker import StatusWorker
+lazy from .stop_request import StopRequest
 lazy from .stored_counts import StoredCounts
 lazy from .stored_job import StoredJob
 lazy from .stored_job_page import StoredJobPage
@@ -397,6 +400,7 @@ lazy from .task_job_counts import TaskJobCounts
 lazy from .task_list import TaskList
 lazy from .task_numbers import TaskNumbers
 lazy from .task_point import TaskPoint
+lazy from .task_priority import TaskPriority
 lazy from .task_schedule import TaskSchedule
 lazy from .task_stats import TaskStats
 lazy from .task_stats_page import TaskStatsPage
@@ -670,6 +674,8 @@ __all__ = (
     "PostgresStatsIndexCacheItem",
     "PostgresStatsTableCacheItem",
     "PostgresStatsTableSizesItem",
+    "PriorityWaitRequest",
+    "PriorityWaitResponse",
     "Probe",
     "ProbeStatus",
     "ProcessMetrics",
@@ -789,6 +795,7 @@ __all__ = (
     "StatusLetters",
     "StatusMessages",
     "StatusWorker",
+    "StopRequest",
     "StoredCounts",
     "StoredJob",
     "StoredJobPage",
@@ -835,6 +842,7 @@ __all__ = (
     "TaskList",
     "TaskNumbers",
     "TaskPoint",
+    "TaskPriority",
     "TaskSchedule",
     "TaskStats",
     "TaskStatsPage",

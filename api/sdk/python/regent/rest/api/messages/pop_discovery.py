@@ -26,6 +26,8 @@ def _get_kwargs(
     namespace: str | Unset = UNSET,
     task: str | Unset = UNSET,
     worker: str | Unset = UNSET,
+    consumer_id: str | Unset = UNSET,
+    pop_number: int | Unset = UNSET,
 ) -> dict[str, Any]:
 
     params: dict[str, Any] = {}
@@ -57,6 +59,10 @@ def _get_kwargs(
     params["task"] = task
 
     params["worker"] = worker
+
+    params["consumerId"] = consumer_id
+
+    params["popNumber"] = pop_number
 
     params = {k: v for k, v in params.items() if v is not UNSET and v is not None}
 
@@ -150,6 +156,8 @@ def sync_detailed(
     namespace: str | Unset = UNSET,
     task: str | Unset = UNSET,
     worker: str | Unset = UNSET,
+    consumer_id: str | Unset = UNSET,
+    pop_number: int | Unset = UNSET,
 ) -> Response[Any | Error | PopResponse]:
     """Pop messages from every queue with a namespace, a task or both
 
@@ -172,6 +180,8 @@ def sync_detailed(
         namespace (str | Unset):
         task (str | Unset):
         worker (str | Unset):
+        consumer_id (str | Unset):
+        pop_number (int | Unset):
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -196,6 +206,8 @@ def sync_detailed(
         namespace=namespace,
         task=task,
         worker=worker,
+        consumer_id=consumer_id,
+        pop_number=pop_number,
     )
 
     response = client.get_httpx_client().request(
@@ -222,6 +234,8 @@ def sync(
     namespace: str | Unset = UNSET,
     task: str | Unset = UNSET,
     worker: str | Unset = UNSET,
+    consumer_id: str | Unset = UNSET,
+    pop_number: int | Unset = UNSET,
 ) -> Any | Error | PopResponse | None:
     """Pop messages from every queue with a namespace, a task or both
 
@@ -244,6 +258,8 @@ def sync(
         namespace (str | Unset):
         task (str | Unset):
         worker (str | Unset):
+        consumer_id (str | Unset):
+        pop_number (int | Unset):
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -269,6 +285,8 @@ def sync(
         namespace=namespace,
         task=task,
         worker=worker,
+        consumer_id=consumer_id,
+        pop_number=pop_number,
     ).parsed
 
 
@@ -289,6 +307,8 @@ async def asyncio_detailed(
     namespace: str | Unset = UNSET,
     task: str | Unset = UNSET,
     worker: str | Unset = UNSET,
+    consumer_id: str | Unset = UNSET,
+    pop_number: int | Unset = UNSET,
 ) -> Response[Any | Error | PopResponse]:
     """Pop messages from every queue with a namespace, a task or both
 
@@ -311,6 +331,8 @@ async def asyncio_detailed(
         namespace (str | Unset):
         task (str | Unset):
         worker (str | Unset):
+        consumer_id (str | Unset):
+        pop_number (int | Unset):
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -335,6 +357,8 @@ async def asyncio_detailed(
         namespace=namespace,
         task=task,
         worker=worker,
+        consumer_id=consumer_id,
+        pop_number=pop_number,
     )
 
     response = await client.get_async_httpx_client().request(**kwargs)
@@ -359,6 +383,8 @@ async def asyncio(
     namespace: str | Unset = UNSET,
     task: str | Unset = UNSET,
     worker: str | Unset = UNSET,
+    consumer_id: str | Unset = UNSET,
+    pop_number: int | Unset = UNSET,
 ) -> Any | Error | PopResponse | None:
     """Pop messages from every queue with a namespace, a task or both
 
@@ -381,6 +407,8 @@ async def asyncio(
         namespace (str | Unset):
         task (str | Unset):
         worker (str | Unset):
+        consumer_id (str | Unset):
+        pop_number (int | Unset):
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -407,5 +435,7 @@ async def asyncio(
             namespace=namespace,
             task=task,
             worker=worker,
+            consumer_id=consumer_id,
+            pop_number=pop_number,
         )
     ).parsed

@@ -32,6 +32,8 @@ def _get_kwargs(
     isolate_crashes: bool | Unset = False,
     unordered_batch: int | Unset = UNSET,
     refuse_jobs: bool | Unset = False,
+    consumer_id: str | Unset = UNSET,
+    pop_number: int | Unset = UNSET,
 ) -> dict[str, Any]:
 
     params: dict[str, Any] = {}
@@ -69,6 +71,10 @@ def _get_kwargs(
     params["unorderedBatch"] = unordered_batch
 
     params["refuseJobs"] = refuse_jobs
+
+    params["consumerId"] = consumer_id
+
+    params["popNumber"] = pop_number
 
     params = {k: v for k, v in params.items() if v is not UNSET and v is not None}
 
@@ -170,6 +176,8 @@ def sync_detailed(
     isolate_crashes: bool | Unset = False,
     unordered_batch: int | Unset = UNSET,
     refuse_jobs: bool | Unset = False,
+    consumer_id: str | Unset = UNSET,
+    pop_number: int | Unset = UNSET,
 ) -> Response[Any | Error | PopResponse]:
     """Pop messages from one partition
 
@@ -197,6 +205,8 @@ def sync_detailed(
         isolate_crashes (bool | Unset):  Default: False.
         unordered_batch (int | Unset):
         refuse_jobs (bool | Unset):  Default: False.
+        consumer_id (str | Unset):
+        pop_number (int | Unset):
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -226,6 +236,8 @@ def sync_detailed(
         isolate_crashes=isolate_crashes,
         unordered_batch=unordered_batch,
         refuse_jobs=refuse_jobs,
+        consumer_id=consumer_id,
+        pop_number=pop_number,
     )
 
     response = client.get_httpx_client().request(
@@ -257,6 +269,8 @@ def sync(
     isolate_crashes: bool | Unset = False,
     unordered_batch: int | Unset = UNSET,
     refuse_jobs: bool | Unset = False,
+    consumer_id: str | Unset = UNSET,
+    pop_number: int | Unset = UNSET,
 ) -> Any | Error | PopResponse | None:
     """Pop messages from one partition
 
@@ -284,6 +298,8 @@ def sync(
         isolate_crashes (bool | Unset):  Default: False.
         unordered_batch (int | Unset):
         refuse_jobs (bool | Unset):  Default: False.
+        consumer_id (str | Unset):
+        pop_number (int | Unset):
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -314,6 +330,8 @@ def sync(
         isolate_crashes=isolate_crashes,
         unordered_batch=unordered_batch,
         refuse_jobs=refuse_jobs,
+        consumer_id=consumer_id,
+        pop_number=pop_number,
     ).parsed
 
 
@@ -339,6 +357,8 @@ async def asyncio_detailed(
     isolate_crashes: bool | Unset = False,
     unordered_batch: int | Unset = UNSET,
     refuse_jobs: bool | Unset = False,
+    consumer_id: str | Unset = UNSET,
+    pop_number: int | Unset = UNSET,
 ) -> Response[Any | Error | PopResponse]:
     """Pop messages from one partition
 
@@ -366,6 +386,8 @@ async def asyncio_detailed(
         isolate_crashes (bool | Unset):  Default: False.
         unordered_batch (int | Unset):
         refuse_jobs (bool | Unset):  Default: False.
+        consumer_id (str | Unset):
+        pop_number (int | Unset):
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -395,6 +417,8 @@ async def asyncio_detailed(
         isolate_crashes=isolate_crashes,
         unordered_batch=unordered_batch,
         refuse_jobs=refuse_jobs,
+        consumer_id=consumer_id,
+        pop_number=pop_number,
     )
 
     response = await client.get_async_httpx_client().request(**kwargs)
@@ -424,6 +448,8 @@ async def asyncio(
     isolate_crashes: bool | Unset = False,
     unordered_batch: int | Unset = UNSET,
     refuse_jobs: bool | Unset = False,
+    consumer_id: str | Unset = UNSET,
+    pop_number: int | Unset = UNSET,
 ) -> Any | Error | PopResponse | None:
     """Pop messages from one partition
 
@@ -451,6 +477,8 @@ async def asyncio(
         isolate_crashes (bool | Unset):  Default: False.
         unordered_batch (int | Unset):
         refuse_jobs (bool | Unset):  Default: False.
+        consumer_id (str | Unset):
+        pop_number (int | Unset):
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -482,5 +510,7 @@ async def asyncio(
             isolate_crashes=isolate_crashes,
             unordered_batch=unordered_batch,
             refuse_jobs=refuse_jobs,
+            consumer_id=consumer_id,
+            pop_number=pop_number,
         )
     ).parsed

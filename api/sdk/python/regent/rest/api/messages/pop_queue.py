@@ -31,6 +31,8 @@ def _get_kwargs(
     isolate_crashes: bool | Unset = False,
     unordered_batch: int | Unset = UNSET,
     refuse_jobs: bool | Unset = False,
+    consumer_id: str | Unset = UNSET,
+    pop_number: int | Unset = UNSET,
 ) -> dict[str, Any]:
 
     params: dict[str, Any] = {}
@@ -68,6 +70,10 @@ def _get_kwargs(
     params["unorderedBatch"] = unordered_batch
 
     params["refuseJobs"] = refuse_jobs
+
+    params["consumerId"] = consumer_id
+
+    params["popNumber"] = pop_number
 
     params = {k: v for k, v in params.items() if v is not UNSET and v is not None}
 
@@ -167,6 +173,8 @@ def sync_detailed(
     isolate_crashes: bool | Unset = False,
     unordered_batch: int | Unset = UNSET,
     refuse_jobs: bool | Unset = False,
+    consumer_id: str | Unset = UNSET,
+    pop_number: int | Unset = UNSET,
 ) -> Response[Any | Error | PopResponse]:
     """Pop messages from a queue
 
@@ -193,6 +201,8 @@ def sync_detailed(
         isolate_crashes (bool | Unset):  Default: False.
         unordered_batch (int | Unset):
         refuse_jobs (bool | Unset):  Default: False.
+        consumer_id (str | Unset):
+        pop_number (int | Unset):
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -221,6 +231,8 @@ def sync_detailed(
         isolate_crashes=isolate_crashes,
         unordered_batch=unordered_batch,
         refuse_jobs=refuse_jobs,
+        consumer_id=consumer_id,
+        pop_number=pop_number,
     )
 
     response = client.get_httpx_client().request(
@@ -251,6 +263,8 @@ def sync(
     isolate_crashes: bool | Unset = False,
     unordered_batch: int | Unset = UNSET,
     refuse_jobs: bool | Unset = False,
+    consumer_id: str | Unset = UNSET,
+    pop_number: int | Unset = UNSET,
 ) -> Any | Error | PopResponse | None:
     """Pop messages from a queue
 
@@ -277,6 +291,8 @@ def sync(
         isolate_crashes (bool | Unset):  Default: False.
         unordered_batch (int | Unset):
         refuse_jobs (bool | Unset):  Default: False.
+        consumer_id (str | Unset):
+        pop_number (int | Unset):
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -306,6 +322,8 @@ def sync(
         isolate_crashes=isolate_crashes,
         unordered_batch=unordered_batch,
         refuse_jobs=refuse_jobs,
+        consumer_id=consumer_id,
+        pop_number=pop_number,
     ).parsed
 
 
@@ -330,6 +348,8 @@ async def asyncio_detailed(
     isolate_crashes: bool | Unset = False,
     unordered_batch: int | Unset = UNSET,
     refuse_jobs: bool | Unset = False,
+    consumer_id: str | Unset = UNSET,
+    pop_number: int | Unset = UNSET,
 ) -> Response[Any | Error | PopResponse]:
     """Pop messages from a queue
 
@@ -356,6 +376,8 @@ async def asyncio_detailed(
         isolate_crashes (bool | Unset):  Default: False.
         unordered_batch (int | Unset):
         refuse_jobs (bool | Unset):  Default: False.
+        consumer_id (str | Unset):
+        pop_number (int | Unset):
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -384,6 +406,8 @@ async def asyncio_detailed(
         isolate_crashes=isolate_crashes,
         unordered_batch=unordered_batch,
         refuse_jobs=refuse_jobs,
+        consumer_id=consumer_id,
+        pop_number=pop_number,
     )
 
     response = await client.get_async_httpx_client().request(**kwargs)
@@ -412,6 +436,8 @@ async def asyncio(
     isolate_crashes: bool | Unset = False,
     unordered_batch: int | Unset = UNSET,
     refuse_jobs: bool | Unset = False,
+    consumer_id: str | Unset = UNSET,
+    pop_number: int | Unset = UNSET,
 ) -> Any | Error | PopResponse | None:
     """Pop messages from a queue
 
@@ -438,6 +464,8 @@ async def asyncio(
         isolate_crashes (bool | Unset):  Default: False.
         unordered_batch (int | Unset):
         refuse_jobs (bool | Unset):  Default: False.
+        consumer_id (str | Unset):
+        pop_number (int | Unset):
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -468,5 +496,7 @@ async def asyncio(
             isolate_crashes=isolate_crashes,
             unordered_batch=unordered_batch,
             refuse_jobs=refuse_jobs,
+            consumer_id=consumer_id,
+            pop_number=pop_number,
         )
     ).parsed
