@@ -42,9 +42,9 @@ func TestAStopReleasesOnlyThePopsThatWereLost(t *testing.T) {
 		queue, id := fmt.Sprint("ordered-", ordered), uuid.New()
 		one.Configure(fmt.Sprintf(`{"queue":%q,"options":{"ordered":%t,"leaseTime":3600}}`, queue, ordered))
 		for number := 1; number <= 3; number++ {
-			one.PushOne(queue, fmt.Sprint("p", number), fmt.Sprint(number))
-			one.PushOne(queue, fmt.Sprint("p", number), fmt.Sprint(number))
-			got := one.Pop(queue, fmt.Sprintf("leases=5&unorderedBatch=1&consumerId=%s&popNumber=%d", id, number))
+			item := apitest.Item(queue, fmt.Sprint("p", number), fmt.Sprint(number))
+			one.Push(apitest.Items(item, item))
+			got := one.Pop(queue, fmt.Sprintf("leases=5&unorderedBatch=2&consumerId=%s&popNumber=%d", id, number))
 			require.Len(t, got.Messages, 2)
 		}
 		two.Post(stopPath(id), `{"lost":[2]}`)

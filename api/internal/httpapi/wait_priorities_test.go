@@ -44,7 +44,9 @@ func TestWaitForPrioritiesNamesATaskWithAMoreUrgentJob(t *testing.T) {
 	}
 	take := func(ts *apitest.Server, task string) { ts.Pop(task, "batch=1") }
 	fail := func(ts *apitest.Server, task string) {
-		ts.AckWith(`"status":"failed","retryAfterMs":1500`, ts.Pop(task, "batch=1").Messages...)
+		m := ts.Pop(task, "batch=1").Messages[0]
+		require.True(ts.T, ts.Ack(fmt.Sprintf(`{"partitionId":%q,"leaseId":%q,"transactionId":%q,"status":"failed","retryAfterMs":1500}`,
+			m.PartitionID, m.LeaseID, m.TransactionID)).Success)
 	}
 	pause := func(*apitest.Server, string) { time.Sleep(2 * time.Second) } // for the server to read the priority
 
@@ -57,10 +59,10 @@ func TestWaitForPrioritiesNamesATaskWithAMoreUrgentJob(t *testing.T) {
 		"earlier":         {[]action{push("normal"), push("high")}, nil, "normal", "high"},
 		"pushed":          {[]action{push("normal")}, []action{pause, push("high")}, "normal", "high"},
 		"arrived":         {[]action{enqueue("normal")}, []action{pause, enqueue("high")}, "normal", "high"},
-		"above low":       {[]action{push("low")}, []action{pause, enqueue("normal")}, "low", "normal"},
-		"a retry":         {[]action{push("high"), fail}, nil, "normal", "high"},
-		"the next urgent": {[]action{push("high"), push("normal")}, []action{pause, take, pause, push("high")}, "high", "high"},
-		"already known":   {[]action{push("high")}, []action{push("high")}, "high", ""},
+		"above-low":       {[]action{push("low")}, []action{pause, enqueue("normal")}, "low", "normal"},
+		"a-retry":         {[]action{push("high"), fail}, nil, "normal", "high"},
+		"the-next-urgent": {[]action{push("high"), push("normal")}, []action{pause, take, pause, push("high")}, "high", "high"},
+		"already-known":   {[]action{push("high")}, []action{push("high")}, "high", ""},
 		"running":         {[]action{push("high"), take, push("normal")}, nil, "normal", ""},
 		"lower":           {[]action{push("normal")}, []action{push("low")}, "normal", ""},
 	} {
@@ -87,6 +89,7 @@ func TestWaitForPrioritiesSeesOnlyItsTenantAndEndsWithTheServer(t *testing.T) {
 	t.Parallel()
 	ts := apitest.NewServer(t, func(cfg *api.Config) { cfg.TenancyHeader, cfg.TrustedProxy = true, true })
 	other := awaitPriority(ts.WithHeader("x-queen-tenant", apitest.TenantB), "q", "normal", 60_000)
+	ts.Do(http.MethodPut, "/api/v1/resources/queues/q/definition", `{}`)
 	ts.Exec(`SELECT queen.enqueue_v2('q', '1', '{"priority":"high"}')`)
 	require.Equal(t, []string{"q high"}, awaitPriority(ts, "q", "normal", 60_000)())
 

@@ -225,7 +225,13 @@ func (f *fetcher) updateShare(leases []*lease, size popSize) {
 	if len(leases) == 0 {
 		return
 	}
-	hasFallen := h.notePopped(Priority(orZero(leases[0].messages[0].Headers)[priorityHeader]))
+	priority := leases[0].priority()
+	for _, l := range f.dispatcher.waiting { // an urgent job that was leased ahead keeps its rank
+		if ranks[l.priority()] > ranks[priority] {
+			priority = l.priority()
+		}
+	}
+	hasFallen := h.notePopped(priority)
 	if free := f.dispatcher.free(); hasFallen && free > 0 {
 		h.release(free) // they were granted for a higher priority
 	}

@@ -104,6 +104,8 @@ func (l *lease) finished() bool { return l.state >= leaseFinishing }
 // a consumer.
 func (l *lease) redelivered() bool { return l.messages[0].DeliveryAttempt > 1 }
 
+func (l *lease) priority() Priority { return Priority(orZero(l.messages[0].Headers)[priorityHeader]) }
+
 // has reports whether the server asks for a handling.
 func (l *lease) has(handling string) bool { return orZero(l.messages[0].Handling) == handling }
 

@@ -279,7 +279,7 @@ func (f *fixture) stopDuringDelivery(arrives bool) {
 	stopped := make(chan struct{})
 	announce := sync.OnceFunc(func() { close(stopped) })
 	f.onRequest(func(w http.ResponseWriter, r *request) bool {
-		if strings.HasSuffix(r.URL.Path, "/stop") && arrives {
+		if strings.HasSuffix(r.URL.Path, "/stop") && (arrives || strings.Contains(r.body, `"lost"`)) {
 			announce()
 		}
 		if !r.isPop() {
@@ -299,7 +299,6 @@ func (f *fixture) stopDuringDelivery(arrives bool) {
 	f.awaitLeases(1)
 	f.terminate()
 	f.requireExit(0)
-	announce()
 	require.Empty(f, f.lines("run"))
 	require.Equal(f, []string{"1"}, f.attemptsAvailable())
 }

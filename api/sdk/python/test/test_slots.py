@@ -268,7 +268,7 @@ class Slots(unittest.TestCase):
     def test_overdue_tasks_get_every_second_slot(self) -> None:
         slots = _slots.Slots(1, is_strict=True)
         shares = [_slots.Share(slots, name, None) for name in "Habc"]
-        shares[0].note_popped("high")
+        shares[0].note_popped(["high"])
         for share in shares:
             share.want(1)
 

@@ -186,7 +186,8 @@ class Fetcher:
         share.polling, share.expected = False, 0
         if not leases:
             return
-        has_fallen = share.note_popped(leases[0].messages[0].get("headers", {}).get("regent-priority", "normal"))
+        held = leases[0], *self._dispatcher.waiting  # an urgent job that was leased ahead keeps its rank
+        has_fallen = share.note_popped(lease.messages[0].get("headers", {}).get("regent-priority") for lease in held)
         if has_fallen and self._dispatcher.free:
             share.release(self._dispatcher.free)  # they were granted for a higher priority
         if share.is_urgent():

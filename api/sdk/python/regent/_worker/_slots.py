@@ -28,7 +28,7 @@ import logging
 import threading
 import time
 from collections import deque
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 
 from .._django_support import _django_slots
 from .._django_support._django_limit import ConnectionLimit
@@ -256,10 +256,11 @@ class Share:
             self.slots._take_back(self, 1)
             self.slots._hand_out(self)
 
-    def note_popped(self, priority: str) -> bool:
-        """Take the task's rank from its latest job, and report whether the rank has fallen."""
+    def note_popped(self, priorities: Iterable[str | None]) -> bool:
+        """Take the task's rank from the most urgent of some jobs, and report whether the rank has fallen."""
+        rank = max(_RANKS.get(self.keyed or priority or "normal", 0) for priority in set(priorities))
         with self.slots._lock:
-            before, self.rank = self.rank, _RANKS.get(self.keyed or priority, 0)
+            before, self.rank = self.rank, rank
             return self.rank < before
 
     def note_ready(self, priority: str) -> None:

@@ -169,8 +169,9 @@ export class Fetcher {
   private updateShare(share: Share, leases: Lease[], count: number): void {
     [share.polling, share.expected] = [false, 0];
     if (leases.length === 0) return;
-    // If the rank has fallen, the free slots were granted for a higher priority.
-    if (share.notePopped(leases[0].messages[0].headers?.['regent-priority'])) share.giveBack(this.dispatcher.free);
+    // An urgent job that was leased ahead keeps its rank. If that has fallen, the free slots were granted for a higher priority.
+    const priorities = [leases[0], ...this.dispatcher.waiting].map(({ messages }) => messages[0].headers?.['regent-priority']);
+    if (share.notePopped(...new Set(priorities))) share.giveBack(this.dispatcher.free);
     if (share.isUrgent) share.expected = this.worker.options.concurrency;
     else if (leases.length >= count) share.expected = 2 * count;
   }

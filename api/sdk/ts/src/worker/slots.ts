@@ -197,10 +197,10 @@ export class Share {
     return this.isUnread || [...this.slots.wanting.keys()].some((other) => other.rank < this.rank);
   }
 
-  /** Takes the task's rank from its latest job, and reports whether the rank has fallen. */
-  notePopped(priority: string | undefined): boolean {
+  /** Takes the task's rank from the most urgent of some jobs, and reports whether the rank has fallen. */
+  notePopped(...priorities: (string | undefined)[]): boolean {
     const before = this.rank;
-    this.rank = RANKS.get(this.keyed ?? priority) ?? 0;
+    this.rank = Math.max(...priorities.map((priority) => RANKS.get(this.keyed ?? priority) ?? 0));
     return this.rank < before;
   }
 
