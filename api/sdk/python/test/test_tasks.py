@@ -68,7 +68,7 @@ class Case(unittest.TestCase):
         self.regent, self.name = self.enterContext(Regent(URL)), self.id()
         self.database = self.enterContext(psycopg.connect(DSN, autocommit=True))
         for module in "_supervisor", "_report":  # a worker that stays listed keeps its definitions active
-            self.enterContext(mock.patch(f"regent._supervisor.{module}.REMOVAL_TIME", PATIENCE))
+            self.enterContext(mock.patch(f"regent._supervisor.{module}.STOP_TIME", PATIENCE))
 
     @contextlib.contextmanager
     def working(self, regent: Regent | None = None) -> Iterator[None]:
