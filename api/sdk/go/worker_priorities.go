@@ -10,8 +10,8 @@ import (
 // priorityWait is how long a request waits for an urgent job, and how long the next is delayed after a failure.
 const priorityWait = 2 * time.Second
 
-// followPriorities keeps a request at the server while several tasks want a slot, until ctx is done. Such a task does not pop, so
-// only this shows it an urgent job behind its backlog. The pops report any outage. The Python and TypeScript clients do the same.
+// followPriorities keeps a request at the server while tasks compete for slots, until ctx is done. A task that waits for one does
+// not pop, so only this shows it an urgent job behind its backlog. The pops report any outage. The Python and TypeScript clients do the same.
 func (s *slots) followPriorities(ctx context.Context, c *Client) {
 	for s.contested.wait(ctx) {
 		for tasks := s.contestants(); tasks != nil && ctx.Err() == nil; tasks = s.contestants() {
@@ -27,12 +27,12 @@ func (s *slots) followPriorities(ctx context.Context, c *Client) {
 	}
 }
 
-// contestants returns the tasks whose jobs can differ in priority, or nil unless several tasks want a slot.
+// contestants returns the tasks whose jobs can differ in priority, or nil unless tasks compete for slots.
 func (s *slots) contestants() (tasks []rest.TaskPriority) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, h := range s.shares {
-		if len(s.wanting) > 1 && h.keyed == "" {
+		if s.isContested() && h.keyed == "" {
 			priority := [...]Priority{PriorityLow, PriorityNormal, PriorityHigh}[h.rank+1]
 			tasks = append(tasks, rest.TaskPriority{Queue: h.task, ConsumerGroup: optional(h.group), Priority: string(priority)})
 		}

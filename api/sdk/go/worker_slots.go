@@ -65,7 +65,7 @@ type slots struct {
 	moved         time.Time // when a slot last changed hands, or its handler was abandoned
 	warned        time.Time // the value of moved at the latest warning
 	servedOverdue bool      // with the latest slot
-	contested     signal    // several shares have been left wanting
+	contested     signal    // isContested has been true
 }
 
 // share is the slots of one task.
@@ -183,9 +183,14 @@ func (s *slots) handOut(caller *share) {
 			s.grant(s.next(), caller)
 		}
 	}
-	if len(s.wanting) > 1 {
+	if s.isContested() {
 		s.contested.send()
 	}
+}
+
+// isContested reports whether several shares may want the next free slot. One that holds a slot can want it back when it releases it.
+func (s *slots) isContested() bool {
+	return len(s.wanting) > 1 || len(s.wanting) == 1 && s.free <= 0 && s.wanting[0].used() < s.limit-s.free
 }
 
 // next chooses the share that gets a slot.

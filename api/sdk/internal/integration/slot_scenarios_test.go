@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -64,6 +65,39 @@ var slotScenarios = []scenario{
 			require.Equal(f, urgent, r.lines("run")[n+1])
 			time.Sleep(150 * time.Millisecond) // too long for leasing ahead
 		}
+	}},
+	{name: "an urgent job passes a task that has all the slots it can use", run: func(f *fixture) {
+		r := newRemote(f, workerConfig{MaxRunning: 10, Tasks: []remoteTask{{Name: "full"}, {Name: "mixed"}}})
+		for i := range 12 {
+			r.enqueue("full", fmt.Sprint("held-full-", i), `{}`)
+		}
+		r.await(10, "run held-full")
+		r.enqueue("mixed", "held-low", `{"priority":"low"}`)
+		r.awaitOutput("held-low=unstarted") // its task is the only one that waits for a slot
+		r.awaitLeases(10)
+		r.enqueueUrgent("mixed", "held-urgent")
+		r.end(r.lines("run")[0], 1, "")
+		r.await(11, "run held")
+		require.Equal(f, "held-urgent", r.lines("run")[10])
+	}},
+	{name: "an urgent job is asked for at intervals while that request fails", run: func(f *fixture) {
+		var failures atomic.Int64
+		f.onRequest(func(w http.ResponseWriter, r *request) bool {
+			if r.URL.Path != "/api/v1/wait/priorities" {
+				return false
+			}
+			failures.Add(1)
+			w.WriteHeader(http.StatusBadGateway)
+			return true
+		})
+		began := time.Now()
+		r := newRemote(f, workerConfig{MaxRunning: 1, Tasks: []remoteTask{{Name: "a"}, {Name: "b"}, {Name: "c"}}})
+		for _, task := range []string{"a", "b", "c"} {
+			r.enqueue(task, "held-"+task, `{}`)
+		}
+		require.Eventually(f, func() bool { return failures.Load() >= 2 }, waitLimit, 100*time.Millisecond)
+		time.Sleep(500 * time.Millisecond)
+		require.LessOrEqual(f, failures.Load(), 1+int64(time.Since(began)/time.Second))
 	}},
 	{name: "a starting worker gives its slots to the highest priority", run: func(f *fixture) {
 		r := newRemote(f, workerConfig{MaxRunning: 4, Tasks: []remoteTask{{Name: "low", Priority: "low"}, {Name: "normal"}, {Name: "high", Priority: "high"}}})

@@ -1,6 +1,7 @@
-"""Keeps a request at the server while several tasks want a slot. The Go and TypeScript clients do the same.
+"""Keeps a request at the server while tasks compete for slots. The Go and TypeScript clients do the same.
 
-Such a task does not pop, so only this shows it an urgent job behind its backlog. The pops report any outage.
+A task that waits for a slot does not pop, so only this shows it an urgent job behind its backlog. The pops report any
+outage.
 """
 
 import time
@@ -34,7 +35,7 @@ class Priorities:
             self.hangup.request()
 
     def requests(self) -> Exchange[None]:
-        """Send requests for as long as several tasks want a slot."""
+        """Send requests for as long as tasks compete for slots."""
         while not self._is_closed and time.monotonic() >= self._due and (contestants := self._slots.contestants()):
             shares = {share.task: share for share, _ in contestants}
             tasks = [

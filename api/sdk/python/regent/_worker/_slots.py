@@ -86,9 +86,9 @@ class Slots:
         return "abandoned" if any(share.hung for share in self._shares) else "maxRunning"
 
     def contestants(self) -> list[tuple[Share, str]]:
-        """If several tasks want a slot, return those whose jobs can differ in priority, each with its present one."""
+        """If tasks compete for slots, return those whose jobs can differ in priority, each with its present one."""
         with self._lock:
-            shares = [share for share in self._shares if not share.keyed] if len(self._wanting) > 1 else []
+            shares = [share for share in self._shares if not share.keyed] if self._is_contested() else []
             return [(share, ("low", "normal", "high")[share.rank + 1]) for share in shares]
 
     def is_hopeless(self) -> bool:
@@ -136,6 +136,12 @@ class Slots:
             for share in list(self._wanting):
                 if share.used <= 0 and self._take_reserve(share):
                     self._grant(share, caller)
+
+    def _is_contested(self) -> bool:
+        """Report whether several shares may want the next free slot. One that releases a slot can want it back."""
+        if len(self._wanting) != 1:
+            return len(self._wanting) > 1
+        return self.free <= 0 and next(iter(self._wanting)).used < self.limit - self.free
 
     def _may_grant(self) -> bool:
         """Report whether a share wants a slot and need not wait for a higher rank."""

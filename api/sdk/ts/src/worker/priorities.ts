@@ -9,15 +9,15 @@ import type { Share, Slots } from './slots.js';
 const WAIT_MS = 2000;
 
 /**
- * Keeps a request at the server while several tasks want a slot, until the signal is aborted. Such a task does not pop, so
- * only this shows it an urgent job behind its backlog. The pops report any outage. The Go and Python clients do the same.
+ * Keeps a request at the server while tasks compete for slots, until the signal is aborted. A task that waits for one does
+ * not pop, so only this shows it an urgent job behind its backlog. The pops report any outage. The Go and Python clients do the same.
  */
 export async function followPriorities(client: Client, slots: Slots, stopping: AbortSignal): Promise<void> {
   const contested = new Signal();
   slots.onContest = () => contested.send();
   stopping.addEventListener('abort', slots.onContest);
   while (!stopping.aborted) {
-    const shares = slots.wanting.size > 1 ? slots.shares.filter(({ keyed }) => !keyed) : [];
+    const shares = slots.isContested ? slots.shares.filter(({ keyed }) => !keyed) : [];
     const sent = performance.now();
     if (shares.length === 0) await contested.wait();
     else if (!(await raise(client, shares, stopping).catch(() => false))) await sleep(sent + WAIT_MS - performance.now(), stopping);

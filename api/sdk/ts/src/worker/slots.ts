@@ -52,7 +52,7 @@ export class Slots {
   /** The highest among the tasks, if they differ. */
   private topRank = -Infinity;
   private headStartTimer?: NodeJS.Timeout;
-  /** Called whenever several shares have been left wanting. */
+  /** Called whenever slots have been handed out and isContested is true. */
   onContest?: () => void;
 
   constructor(private readonly limit: number) {
@@ -63,6 +63,13 @@ export class Slots {
   get waitsFor(): string | undefined {
     if (this.free > 0) return undefined;
     return this.hung > 0 ? 'abandoned' : 'maxRunning';
+  }
+
+  /** Whether several shares may want the next free slot. One that holds a slot can want it back when it releases it. */
+  get isContested(): boolean {
+    if (this.wanting.size !== 1) return this.wanting.size > 1;
+    const [share] = this.wanting.keys();
+    return this.free <= 0 && share.used < this.limit - this.free;
   }
 
   private get hung(): number {
@@ -94,7 +101,7 @@ export class Slots {
       if (loan) loan.repay();
       else this.grant(this.next(), caller);
     }
-    if (this.wanting.size > 1) this.onContest?.();
+    if (this.isContested) this.onContest?.();
   }
 
   /** Takes the priorities of all tasks, before any has started. */
