@@ -22,6 +22,8 @@ import (
 const (
 	// keptPops is the number of a consumer's latest pops whose leases can be released. A consumer may overlap its pops.
 	keptPops = 3
+	// keptLost limits the lost pops that are remembered from a consumer's earlier notices.
+	keptLost = 100
 	// consumerTime is how long a consumer is remembered after its last request.
 	consumerTime = 2 * time.Minute
 	// maxConsumers limits those that are remembered. When it is reached, all without a running pop are forgotten.
@@ -135,9 +137,7 @@ func (cs *consumers) closeLost(c *consumer, numbers []int64) (lost []delivery) {
 	cs.mu.Lock()
 	defer cs.mu.Unlock()
 	c.requests, c.usedAt = c.requests-1, time.Now()
-	if len(numbers) > 0 {
-		c.lost = numbers
-	}
+	c.lost = slices.Concat(c.lost[max(len(c.lost)-keptLost, 0):], numbers)
 	c.deliveries = slices.DeleteFunc(c.deliveries, func(d delivery) bool {
 		isLost := slices.Contains(numbers, d.pop.PopNumber)
 		if isLost {
