@@ -37,6 +37,7 @@ type fakeDatabase struct {
 	unordered   map[string]bool             // by queue
 	controls    map[[2]string]*fakeControls // by queue and group
 	arrivals    map[string][]fakeArrival    // by queue
+	priorities  map[string]string           // by queue
 	afterMove   func(*fakePartition)
 	changes     []fakeChange
 	unchanged   chan struct{} // nil unless changes are announced
@@ -89,7 +90,7 @@ func newFakeDatabase(seed uint64) *fakeDatabase {
 	return &fakeDatabase{
 		random: rand.New(rand.NewPCG(seed, 1)), partitions: map[uuid.UUID]*fakePartition{}, queues: map[string][]*fakePartition{},
 		unordered: map[string]bool{}, controls: map[[2]string]*fakeControls{}, calls: map[string]int{},
-		arrivals: map[string][]fakeArrival{}, afterMove: func(*fakePartition) {},
+		arrivals: map[string][]fakeArrival{}, priorities: map[string]string{}, afterMove: func(*fakePartition) {},
 	}
 }
 
