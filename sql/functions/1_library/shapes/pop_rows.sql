@@ -123,7 +123,8 @@ SELECT
     NULL::boolean AS may_be_canceled,
     -- What the group's limits in this partition allow; see _restrict_batch.
     NULL::integer AS max_messages,
-    NULL::integer AS max_leases
+    NULL::integer AS max_leases,
+    NULL::boolean AS after_expiry          -- the cursor has an expired lease, or messages that are isolated because of one
 WHERE false;
 
 -- The batches that a pop has chosen so far. is_full means that it stopped choosing before the scan ended.

@@ -30,7 +30,7 @@ DECLARE
     v_may_begin boolean := false; -- the pop holds _first_delivery_lock
     v_mark bigint;
     v_is_ordered_task boolean := r_pop.records_completions AND NOT r_pop.unordered;
-    v_has_options boolean := r_pop.conflates OR greatest(r_pop.delay_seconds, r_pop.max_deliveries) > 0;
+    v_has_options boolean := r_pop.conflates OR r_pop.delay_seconds > 0;
 BEGIN
     IF p_batches IS NOT NULL THEN
         SELECT array_agg(b.partition_id), v_left - sum(b.messages), sum(coalesce(b.leases, 1))
@@ -76,7 +76,7 @@ BEGIN
                 v_runs := ARRAY[queen._prepare_batch(r_pop, r_batch, least(r_pop.batch, v_room))];
             END IF;
         -- The last condition finds a missing cursor, and one that retention has passed.
-        ELSIF v_has_options OR r_batch.has_gaps OR (r_batch.committed + 1 >= r_batch.log_start) IS NOT TRUE THEN
+        ELSIF v_has_options OR r_batch.after_expiry IS NOT FALSE OR r_batch.has_gaps OR (r_batch.committed + 1 >= r_batch.log_start) IS NOT TRUE THEN
             v_runs := ARRAY[queen._prepare_batch(r_pop, r_batch, least(r_pop.batch, v_room))];
         ELSE
             r_batch.messages := least(r_batch.head_offset - r_batch.committed, r_pop.batch, v_room);

@@ -1,6 +1,6 @@
 /*
  * Determines a batch of up to p_messages when it is not simply the offsets after the cursor: the group has no cursor
- * yet, retention or compaction has removed messages, some are for one group only, the queue has maxDeliveries or a
+ * yet, retention or compaction has removed messages, some are for one group only, a lease has expired, the queue has a
  * delay, or the group conflates. In the result, messages is NULL or 0 if there is nothing to deliver.
  *
  * Locks:     the caller holds the cursor if there is one; otherwise as _create_cursor.

@@ -25,7 +25,7 @@ BEGIN
            c.ctid, c.committed, c.skipped, c.attempt_offset, c.attempt_end, c.attempt_count, s.locker,
            s.listed_at, s.visited, NULL::timestamptz AS last_write_at, NULL::timestamptz AS last_stamp, c.handling,
            c.next_due, NULL::text AS kind, NULL::integer AS leases, c.may_be_canceled, NULL::integer AS max_messages,
-           NULL::integer AS max_leases
+           NULL::integer AS max_leases, c.after_expiry
     FROM (
         SELECT o.id, o.name, o.log_start, o.head_offset, o.has_gaps, o.committed, o.locker, u.listed_at, u.visited
         FROM (
@@ -42,7 +42,8 @@ BEGIN
     LEFT JOIN LATERAL (
         SELECT x.ctid, x.committed, x.skipped, x.attempt_offset, x.attempt_end, x.attempt_count, x.next_due,
                CASE WHEN x.handling_to > x.committed THEN x.handling END AS handling,
-               CASE WHEN x.claimed_at IS NOT NULL THEN false END AS may_be_canceled
+               CASE WHEN x.claimed_at IS NOT NULL THEN false END AS may_be_canceled,
+               x.worker_id IS NOT NULL OR (x.isolated_to > x.committed) IS TRUE AS after_expiry
         FROM queen.log_consumers x
         WHERE x.partition_id = s.id AND x.consumer_group = r_pop.consumer_group
           AND queen._is_free(x.worker_id, x.lease_expires_at, x.retry_at, v_now)
@@ -67,7 +68,7 @@ BEGIN
            c.ctid, c.committed, c.skipped, c.attempt_offset, c.attempt_end, c.attempt_count, s.locker,
            r_round.started_at, s.visited::integer, s.last_write_at, s.last_stamp, c.handling,
            c.next_due, NULL::text AS kind, NULL::integer AS leases, c.may_be_canceled, NULL::integer AS max_messages,
-           NULL::integer AS max_leases
+           NULL::integer AS max_leases, c.after_expiry
     FROM (
         SELECT o.*, row_number() OVER (ORDER BY o.last_write_at, o.last_stamp ROWS CURRENT ROW) AS visited
         FROM queen._partition_states(r_pop.consumer_group) o
@@ -76,7 +77,8 @@ BEGIN
     LEFT JOIN LATERAL (
         SELECT x.ctid, x.committed, x.skipped, x.attempt_offset, x.attempt_end, x.attempt_count, x.next_due,
                CASE WHEN x.handling_to > x.committed THEN x.handling END AS handling,
-               CASE WHEN x.claimed_at IS NOT NULL THEN false END AS may_be_canceled
+               CASE WHEN x.claimed_at IS NOT NULL THEN false END AS may_be_canceled,
+               x.worker_id IS NOT NULL OR (x.isolated_to > x.committed) IS TRUE AS after_expiry
         FROM queen.log_consumers x
         WHERE x.partition_id = s.id AND x.consumer_group = r_pop.consumer_group
           AND queen._is_free(x.worker_id, x.lease_expires_at, x.retry_at, v_now)
