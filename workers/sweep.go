@@ -37,7 +37,7 @@ const (
 	// sweepSteps is the maximum number of steps for one partition in one sweep.
 	sweepSteps = 100
 	// sweepPartitions is the number of partitions that share a transaction. Pushes to them wait for its end.
-	sweepPartitions = 50
+	sweepPartitions = 100
 	// lockedTime is the time after which a sweep or a round of compaction waits for no further locked partition.
 	lockedTime = 2 * time.Second
 )

@@ -6,7 +6,7 @@
  *            LOCKED, so that it cannot deadlock with a push although it holds several; then as _cut_few_segments or
  *            _purge_few_hashes.
  * Isolation: READ COMMITTED only: the ranges are computed after the locks.
- * Bounds:    1000 partitions, each as in those two functions. Pushes to them wait, so callers pass about 50.
+ * Bounds:    1000 partitions, each as in those two functions. Pushes to them wait, so callers pass about 100.
  * Raises:    QN403 unless the session may act for the default tenant; QN400 at another isolation level, or for an
  *            unknown phase or a malformed or longer array.
  */
