@@ -56,6 +56,7 @@ sql:
           - {column: queen.kafka_description_row.instance_ids, go_type: {type: string, pointer: true, slice: true}}
         rename:
           queen_feed_row: FeedRow
+          queen_job_news_row: JobNewsRow
           queen_job_row: JobRow
           queen_job_wait_row: JobWaitRow
           queen_job_rule_row: JobRuleRow

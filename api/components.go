@@ -11,6 +11,7 @@ import (
 	"regent.local/regent/api/internal/batch"
 	"regent.local/regent/api/internal/consume"
 	"regent.local/regent/api/internal/encryption"
+	"regent.local/regent/api/internal/following"
 	"regent.local/regent/api/internal/httpapi"
 	"regent.local/regent/api/internal/metrics"
 	"regent.local/regent/api/internal/notify"
@@ -78,6 +79,7 @@ func (s *Server) buildMessagePath() {
 		Database: p.Pool, Announcements: p.Notifier, Counters: p.Counters, Log: s.log, Tasks: &s.tasks, Stopping: s.stopping,
 		WhileWaiting: p.Pause.Refresh,
 	})
+	p.Following = following.New(p.Pool, &s.tasks, s.log)
 	batching := batch.Config{
 		Flushers: c.Flushers, WaitSlots: p.Pool.WaitSlots(), Timeout: c.AcquireTimeout,
 		Traffic: batch.NewTraffic(max(c.Flushers, runtime.GOMAXPROCS(0))), Tasks: &s.tasks, Log: s.log,
@@ -123,7 +125,7 @@ func (s *Server) buildHandler() (err error) {
 		MaxKVValueBytes: cmp.Or(c.KV, defaultKV()).Limits.MaxValueBytes, MaxScheduleBytes: c.TimerMaxPayloadBytes,
 		CORSOrigins: c.CORSOrigins, AuthRequired: c.Guarded(), Loopback: c.local(), ReadOnly: c.ReadOnly, MaxReplicaLag: c.MaxReplicaLag,
 	}, httpapi.Deps{
-		KV: p.KV, Quota: p.Quota,
+		KV: p.KV, Quota: p.Quota, Following: p.Following,
 		Pool: p.Pool, Auth: p.Auth, Producer: p.Producer, Committer: p.Committer, Consumer: p.Consumer, Keyring: p.Keyring, Spool: p.Spool,
 		Pause: p.Pause, Waiting: p.Waiting, Notifier: p.Notifier, Collector: p.Collector, Exporter: p.Exporter,
 		Budget: p.Budget, Counters: p.Counters, Log: s.log, Stopping: s.stopping,

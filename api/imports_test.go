@@ -14,7 +14,7 @@ import (
 func TestImportRules(t *testing.T) {
 	t.Parallel()
 	const services = "codec pool batch encryption notify pause metrics quota kv waiting"
-	const all = services + " spool auth admission produce transact consume kafka"
+	const all = services + " spool auth admission produce transact consume kafka following"
 	layers := map[string]string{
 		"cmd": "cmd server api workers db sql", "server": "api workers db",
 		"api": "api db", "workers": "workers db", "db": "db sql", "sql": "sql", "docs": "api",

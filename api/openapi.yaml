@@ -2006,6 +2006,146 @@ components:
         - findings
         - total
       type: object
+    EmitRequest:
+      properties:
+        batches:
+          description: At most one for each step or job.
+          items:
+            $ref: "#/components/schemas/EmittedBatch"
+          maxItems: 64
+          minItems: 1
+          type: array
+      required:
+        - batches
+      type: object
+    EmitResponse:
+      properties:
+        results:
+          description: In the order of the batches.
+          items:
+            $ref: "#/components/schemas/EmitResult"
+          type: array
+      required:
+        - results
+      type: object
+    EmitResult:
+      properties:
+        error:
+          description: Why it is refused.
+          type: string
+        status:
+          description: "One of these. stored: the job has the values. busy: send the batch again. dropped: send no further values of this run, because the job has 16 MiB of them or the step has been recorded. lease_lost: the lease has ended. refused: the batch cannot be stored."
+          examples:
+            - stored
+          type: string
+      required:
+        - status
+      type: object
+    EmittedBatch:
+      properties:
+        batch:
+          description: Counts the batches of the run. Send the next one only when this one is stored.
+          format: int32
+          minimum: 0
+          type: integer
+        consumerGroup:
+          description: Group that received the message.
+          examples:
+            - billing
+          maxLength: 255
+          type:
+            - string
+            - "null"
+        leaseId:
+          description: The value from the popped message.
+          type: string
+        offset:
+          description: The value from the popped message.
+          format: int64
+          minimum: 0
+          type: integer
+        partitionId:
+          description: The value from the popped message.
+          examples:
+            - 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+          type: string
+        run:
+          description: Raise it when the step or job runs again under the same lease.
+          format: int64
+          minimum: 0
+          type: integer
+        step:
+          description: The name of the running step. A job without steps has none.
+          examples:
+            - answer
+          type: string
+        values:
+          description: JSON values of at most 1 MiB each.
+          items: {}
+          maxItems: 1000
+          type: array
+      required:
+        - batch
+        - values
+        - partitionId
+        - offset
+        - leaseId
+      type: object
+    EmittedItem:
+      properties:
+        cursor:
+          description: Pass it as after to continue behind this item.
+          examples:
+            - "17"
+          type: string
+        encrypted:
+          description: The value is missing, because it is encrypted. Only the command line gets such items, when it uses no server.
+          type: boolean
+        retracted:
+          description: Discard the earlier items of this step, because it runs again or a rewind has forgotten it.
+          type: boolean
+        step:
+          description: Absent for a job without steps.
+          examples:
+            - answer
+          type: string
+        truncated:
+          description: The further values of this step were dropped, because the job has 16 MiB of them.
+          type: boolean
+        value:
+          description: Absent from a notice.
+      required:
+        - cursor
+      type: object
+    EmittedPage:
+      properties:
+        cursor:
+          description: Pass it as after in the next request.
+          examples:
+            - "17"
+          type: string
+        ended:
+          description: The job has ended or is unknown, and has no further items.
+          type: boolean
+        items:
+          items:
+            $ref: "#/components/schemas/EmittedItem"
+          type: array
+        more:
+          description: Further items are stored, so the next request need not wait.
+          type: boolean
+        state:
+          description: The state of the job when the page was read.
+          examples:
+            - running
+          type: string
+      required:
+        - items
+        - cursor
+        - state
+        - more
+        - ended
+      type: object
     EnqueueRequest:
       additionalProperties: false
       properties:
@@ -3235,6 +3375,9 @@ components:
           description: The time of the last error of an unfinished job.
           format: date-time
           type: string
+        hasEmitted:
+          description: Whether it has ever emitted a value.
+          type: boolean
         hasJournal:
           description: Whether its journal has any entry, including a signal.
           type: boolean
@@ -3631,6 +3774,22 @@ components:
         to:
           description: Only jobs that finished before this time, or if they have not finished, that were enqueued then.
           type: string
+      type: object
+    JobUpdate:
+      properties:
+        emitted:
+          $ref: "#/components/schemas/EmittedPage"
+          description: Only if the request has asked for it.
+        job:
+          $ref: "#/components/schemas/Job"
+          description: The status, unless the request has had this version.
+        version:
+          description: Changes with the state, attempts and progress of the job. Pass it in the next request.
+          examples:
+            - 5f2b7c01e9a4d388
+          type: string
+      required:
+        - version
       type: object
     JobWait:
       properties:
@@ -5520,6 +5679,11 @@ components:
         canceled:
           description: Whether the job has been canceled.
           type: boolean
+        emitted:
+          description: The steps that have emitted values and have not ended. When one runs again, its first batch retracts them.
+          items:
+            type: string
+          type: array
         entries:
           description: The steps, waits, spawns and patches that have ended. It has no signals.
           items:
@@ -18950,6 +19114,124 @@ paths:
       tags:
         - operations
       x-access-level: admin
+  /api/v1/emitted:
+    post:
+      description: Send all values of a step before its record, and those of a job before its ack. The first batch of a run retracts the earlier values of its step, so send an empty one before you run a step that the journal lists under emitted. The values of an encrypted queue are encrypted. The request is safe to retry.
+      operationId: emit-values
+      requestBody:
+        content:
+          application/json:
+            example:
+              batches:
+                - partitionId: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+                  offset: 1090
+                  leaseId: 01890a5d-ac96-7000-8000-7d9f3b1e4a52
+                  step: answer
+                  batch: 0
+                  values:
+                    - Hello
+            schema:
+              $ref: "#/components/schemas/EmitRequest"
+        description: The leased jobs and their values.
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                results:
+                  - status: stored
+              schema:
+                $ref: "#/components/schemas/EmitResponse"
+          description: The result of each batch.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Store the values that jobs have emitted
+      tags:
+        - jobs
+      x-access-level: read-write
   /api/v1/enqueue:
     post:
       description: "Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error."
@@ -21892,6 +22174,149 @@ paths:
       tags:
         - jobs
       x-access-level: read-write
+  /api/v1/jobs/{reference}/updates:
+    get:
+      description: Returns when the status differs from version, when the job has items after the cursor, or after waitMs. It can also return earlier without news. Any server can continue with the version and the cursor of another.
+      operationId: get-job-update
+      parameters:
+        - description: The reference from the result of a push or timer.
+          in: path
+          name: reference
+          required: true
+          schema:
+            description: The reference from the result of a push or timer.
+            examples:
+              - b3JkZXJzH2N1c3RvbWVyLTE3H29yZGVyLTQ3MTEfMTA5MA
+            type: string
+        - description: Selects one group. __QUEUE_MODE__ means consumers without a group.
+          explode: false
+          in: query
+          name: consumerGroup
+          schema:
+            description: Selects one group. __QUEUE_MODE__ means consumers without a group.
+            examples:
+              - billing
+            type: string
+        - description: The value from the previous response. Without it, the request does not wait.
+          explode: false
+          in: query
+          name: version
+          schema:
+            description: The value from the previous response. Without it, the request does not wait.
+            type: string
+        - description: Also return the job's emitted values, and end the wait when there are new ones.
+          explode: false
+          in: query
+          name: emitted
+          schema:
+            description: Also return the job's emitted values, and end the wait when there are new ones.
+            type: boolean
+        - description: With emitted, the cursor of an item or a page. By default, the values begin with the first.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: With emitted, the cursor of an item or a page. By default, the values begin with the first.
+            type: string
+        - description: How long to wait for news.
+          explode: false
+          in: query
+          name: waitMs
+          schema:
+            default: 20000
+            description: How long to wait for news.
+            format: int32
+            maximum: 60000
+            minimum: 0
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                version: 5f2b7c01e9a4d388
+                emitted:
+                  items:
+                    - cursor: "17"
+                      step: answer
+                      value: Hello
+                  cursor: "17"
+                  state: running
+                  more: false
+                  ended: false
+              schema:
+                $ref: "#/components/schemas/JobUpdate"
+          description: What is new.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Wait for the status or the emitted values of a job
+      tags:
+        - jobs
+      x-access-level: read-only
   /api/v1/journal/await:
     post:
       description: It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. A patch completes at once. Its value is false if the job already had a step, wait or spawn from call on when it first asked, and otherwise true. Returns 409 without the lease. The request is safe to retry.

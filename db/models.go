@@ -241,6 +241,17 @@ type FoundPushRowV2 struct {
 	Spread         bool
 }
 
+// An answer of log_follow_jobs_v1. follower counts from 0. version changes with the state, attempts and progress of the job. page is as the result of read_emitted_v1, and is NULL unless the follower wants values. For an invalid follower, only error and field are set.
+type JobNewsRow struct {
+	Follower      int32
+	Version       string
+	JournalID     *uuid.UUID
+	JournalOffset *int64
+	Page          []byte
+	Error         *string
+	Field         *string
+}
+
 // The first columns of job_row_v2.
 type JobRow struct {
 	State         string

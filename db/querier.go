@@ -131,6 +131,8 @@ type Querier interface {
 	// Doctor checks the installation and returns one row per finding, most severe first, with statements that fix
 	// it.
 	Doctor(ctx context.Context, sizeBytes int64) ([]DoctorRow, error)
+	// Emit stores batches of emitted values, and returns a status for each.
+	Emit(ctx context.Context, batches []byte, tenantID uuid.UUID) ([]byte, error)
 	// EnqueueTaskJob stores a job with the rules of its task.
 	EnqueueTaskJob(ctx context.Context, arg EnqueueTaskJobParams) (EnqueuedJobV2, error)
 	// EnsureJobQueue creates a queue with the defaults for jobs and Definition, a JSON object. It returns false if the queue exists.
@@ -171,6 +173,8 @@ type Querier interface {
 	FlushMetrics(ctx context.Context, arg FlushMetricsParams) (StepRow, error)
 	// FoldPartitionEventsStep adds a batch of partition creations and deletions to the per-minute queue metrics.
 	FoldPartitionEventsStep(ctx context.Context, maxRows int32) (StepRow, error)
+	// FollowJobs returns the news of the jobs for which requests wait.
+	FollowJobs(ctx context.Context, followers []byte) ([]JobNewsRow, error)
 	// ForgetGroupsStep deletes the group activity records of removed queues, and superseded records older than an
 	// hour.
 	ForgetGroupsStep(ctx context.Context, maxRows int32) (StepRow, error)

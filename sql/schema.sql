@@ -412,6 +412,31 @@ CREATE INDEX job_children_failed_idx ON queen.job_children USING btree (partitio
 CREATE INDEX job_children_following_dead_idx ON queen.job_children USING btree (partition_id, "offset") WHERE (follows AND (state = 'dead_letter'::text));
 CREATE INDEX job_children_following_idx ON queen.job_children USING btree (partition_id, "offset") WHERE (follows AND (state = 'unfinished'::text));
 
+-- The values that jobs have emitted, under the key of their journal. kind is values, retraction or truncation.
+CREATE TABLE queen.job_emitted (
+    partition_id uuid NOT NULL,
+    "offset" bigint NOT NULL,
+    -- The number of the last item of the row among those of its job, from 1.
+    "position" bigint NOT NULL,
+    -- For a retraction, the position of the first item that it concerns.
+    retracts_from bigint,
+    -- With lease_id and batch, the request that has stored the row, so that its repetition stores nothing.
+    run bigint,
+    batch integer,
+    item_count integer NOT NULL,
+    bytes integer NOT NULL,
+    -- The size of all values that the job had when the row was stored.
+    total_bytes integer NOT NULL,
+    kind text COLLATE "C" NOT NULL,
+    -- The name of the step, or empty for a job without steps.
+    step text COLLATE "C" NOT NULL,
+    lease_id text COLLATE "C",
+    -- A JSON array or its envelope. Only the first item_count elements count.
+    items text,
+    CONSTRAINT job_emitted_pkey PRIMARY KEY (partition_id, "offset", "position")
+) WITH (autovacuum_vacuum_scale_factor=0.05, autovacuum_vacuum_cost_delay=0, vacuum_truncate=off);
+CREATE INDEX job_emitted_step_idx ON queen.job_emitted USING btree (partition_id, "offset", step, "position");
+
 -- The job that was last stored with each id that an application has chosen. A row is the id's lock and its duplicate check.
 CREATE TABLE queen.job_ids (
     hash uuid NOT NULL,
@@ -1407,6 +1432,8 @@ CREATE TABLE queen.queues (
     kind text NOT NULL DEFAULT 'undecided'::text,
     -- Whether an object can be both the arguments of the task and the first of them. It spares the calls of other tasks a lookup of their definition.
     checks_own_calls boolean NOT NULL DEFAULT false,
+    -- Whether a job of the queue has ever emitted a value. Only then does a new run look for earlier values.
+    has_emitted boolean NOT NULL DEFAULT false,
     CONSTRAINT queues_cleanup_policy CHECK (cleanup_policy = ANY (ARRAY['delete'::text, 'compact'::text, 'compact,delete'::text])),
     CONSTRAINT queues_kind_check CHECK (kind = ANY (ARRAY['task'::text, 'log'::text, 'undecided'::text])),
     CONSTRAINT queues_name_length CHECK (char_length(name) <= 255),

@@ -46,6 +46,7 @@ type JobDetails struct {
 	Stack       string     `json:"stack,omitempty" doc:"The stack trace of the last failure of an unfinished job or a dead letter."`
 
 	HasJournal bool         `json:"hasJournal,omitempty" doc:"Whether its journal has any entry, including a signal."`
+	HasEmitted bool         `json:"hasEmitted,omitempty" doc:"Whether it has ever emitted a value."`
 	Awaiting   *JobAwaiting `json:"awaiting,omitempty" doc:"What an unfinished job with steps waits for."`
 	Parent     string       `json:"parent,omitempty" doc:"The reference of the job that has spawned it."`
 }

@@ -105,6 +105,7 @@ type OpenJournalResponse struct {
 	JournalID   string         `json:"journalId" doc:"A UUID that is unique to the job, and changes only in a redrive with fromStep. The key of a step is the UUID version 5 of its name in this namespace."`
 	Entries     []JournalEntry `json:"entries" nullable:"false" doc:"The steps, waits, spawns and patches that have ended. It has no signals."`
 	Retrying    []JournalEntry `json:"retrying,omitempty" doc:"The calls that the job will repeat: steps that have had an error, and waits and spawns that have not ended."`
+	Emitted     []string       `json:"emitted,omitempty" doc:"The steps that have emitted values and have not ended. When one runs again, its first batch retracts them."`
 	PostponeMs  int64          `json:"postponeMs,omitempty" doc:"Children that a rewind has forgotten have not ended, so postpone the job before its first call. It is delivered earlier when they end."`
 	Canceled    bool           `json:"canceled,omitempty" doc:"Whether the job has been canceled."`
 	LastAttempt bool           `json:"lastAttempt,omitempty" doc:"The job has no retry left. It replaces the value from the popped message."`

@@ -9,6 +9,7 @@ import (
 	"regent.local/regent/api/internal/auth"
 	"regent.local/regent/api/internal/consume"
 	"regent.local/regent/api/internal/encryption"
+	"regent.local/regent/api/internal/following"
 	"regent.local/regent/api/internal/kafka"
 	"regent.local/regent/api/internal/kv"
 	"regent.local/regent/api/internal/metrics"
@@ -31,6 +32,7 @@ type Set struct {
 	Spool     *spool.Spool // nil without FILE_BUFFER_DIR
 	Pause     *pause.Flags
 	Waiting   *waiting.Tracker
+	Following *following.Tracker
 	Notifier  *notify.Notifier
 	Producer  *produce.Producer
 	Committer *transact.Committer

@@ -28,6 +28,7 @@ type valueLimit struct {
 func (c Config) valueLimits() map[string]valueLimit {
 	return map[string]valueLimit{
 		"apply-journal-calls": {"value", maxJournalValue},
+		"emit-values":         {"values", maxJournalValue},
 		"record-result":       {"value", maxJournalValue},
 		"signal-job":          {"value", maxJournalValue},
 		"set-output":          {"output", consume.MaxOutput},

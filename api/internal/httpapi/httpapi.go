@@ -21,6 +21,7 @@ import (
 	"regent.local/regent/api/internal/auth"
 	"regent.local/regent/api/internal/consume"
 	"regent.local/regent/api/internal/encryption"
+	"regent.local/regent/api/internal/following"
 	"regent.local/regent/api/internal/kv"
 	"regent.local/regent/api/internal/metrics"
 	"regent.local/regent/api/internal/notify"
@@ -65,6 +66,7 @@ type Deps struct {
 	Spool     *spool.Spool
 	Pause     *pause.Flags
 	Waiting   *waiting.Tracker
+	Following *following.Tracker
 	Notifier  *notify.Notifier
 	Counters  *metrics.Counters
 	Collector *metrics.Collector
@@ -134,6 +136,8 @@ func resources(b *base, d Deps) []resource {
 		&groupHandler{b, d.Keyring, d.Waiting, d.Notifier},
 		&controlHandler{b, d.Waiting},
 		&jobHandler{b, d.Keyring, d.Waiting},
+		&jobUpdateHandler{&jobHandler{b, d.Keyring, d.Waiting}, d.Following, d.Stopping},
+		&emitHandler{b, d.Keyring},
 		&enqueueHandler{b, d.Committer},
 		&jobListHandler{b, d.Keyring},
 		&jobSearchHandler{b, d.Keyring, d.Waiting, d.Notifier},

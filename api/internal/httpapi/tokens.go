@@ -52,12 +52,16 @@ func readTypedBody(body []byte, into any) error {
 	return jsonv2.Unmarshal(body, into, jsonv2.MatchCaseInsensitiveNames(true), jsontext.AllowDuplicateNames(true))
 }
 
-// withoutPayloads returns a body with 0 in place of each longer payload in its member jobs. As in a push, a payload is never
+// payloadMembers has, for each list in a body whose elements carry payloads, their member and a short value of its type.
+var payloadMembers = map[string]struct{ name, placeholder string }{"jobs": {"payload", "0"}, "batches": {"values", "[]"}}
+
+// withoutPayloads returns a body with a placeholder for each longer one of payloadMembers. As in a push, a payload is never
 // decoded, so it can have any number of tokens, repeated names and numbers of any size.
 func withoutPayloads(body []byte) []byte {
 	decoder := newLenientDecoder(body)
 	var outline []byte
-	copied, inJobs := 0, false
+	var member struct{ name, placeholder string }
+	copied := 0
 	for {
 		token, err := decoder.ReadToken()
 		depth := decoder.StackDepth()
@@ -70,11 +74,11 @@ func withoutPayloads(body []byte) []byte {
 			continue // not a name
 		}
 		if depth == 1 {
-			inJobs = strings.EqualFold(token.String(), "jobs")
-		} else if inJobs && depth == 3 && strings.EqualFold(token.String(), "payload") {
-			if payload, _ := decoder.ReadValue(); len(payload) > 1 {
+			member = payloadMembers[strings.ToLower(token.String())]
+		} else if member.name != "" && depth == 3 && strings.EqualFold(token.String(), member.name) {
+			if payload, _ := decoder.ReadValue(); len(payload) > len(member.placeholder) {
 				end := int(decoder.InputOffset())
-				outline, copied = append(append(outline, body[copied:end-len(payload)]...), '0'), end
+				outline, copied = append(append(outline, body[copied:end-len(payload)]...), member.placeholder...), end
 			}
 		}
 	}

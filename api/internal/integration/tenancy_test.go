@@ -238,6 +238,7 @@ var routeBodies = map[string]string{
 	"record-result":       `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}","name":"a"}`,
 	"apply-journal-calls": `{"calls":[{"open":{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}"}},
 		{"record":{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}","name":"b","call":1}}]}`,
+	"emit-values":        `{"batches":[{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}","batch":0,"values":[1]}]}`,
 	"spawn-jobs":         `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}","name":"a","queue":"{queue}","position":0,"jobs":[{"payload":1}]}`,
 	"await-entry":        `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}","kind":"signal_wait","name":"a"}`,
 	"reopen-entry":       `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}","kind":"signal_wait","name":"a"}`,

@@ -17,10 +17,12 @@ actions:
     update: {x-go-type: string}
   - target: $.components.schemas.TimerLookup.properties.payload # base64
     update: {x-go-type: string}
-  - target: $.components.schemas['KVOperation','KVPutRequest','KVResponse','KVResult','KVEntry','StreamStateOp','StreamStateRow','JournalEntry','SignalRequest','RecordResultRequest'].properties.value
+  - target: $.components.schemas['KVOperation','KVPutRequest','KVResponse','KVResult','KVEntry','StreamStateOp','StreamStateRow','JournalEntry','SignalRequest','RecordResultRequest','EmittedItem'].properties.value
     update: {x-go-type: json.RawMessage, x-go-type-skip-optional-pointer: true}
   - target: $.components.schemas.JournalEntry.properties.outputs
     update: {x-go-type: '[]json.RawMessage', x-go-type-skip-optional-pointer: true}
+  - target: $.components.schemas.EmittedBatch.properties.values
+    update: {x-go-type: '[]json.RawMessage'}
   # A first query parameter would add an argument to these released methods. A request editor can set it.
   - target: $.paths['/api/v1/messages/{partitionId}/{transactionId}/retry'].post.parameters[?(@.name == 'onlyGroup' || @.name == 'allGroups')]
     remove: true

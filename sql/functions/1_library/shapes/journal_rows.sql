@@ -16,7 +16,8 @@ SELECT
     NULL::boolean AS encrypted,
     NULL::boolean AS canceled,
     NULL::uuid AS journal_id,     -- with journal_offset, its _journal_key
-    NULL::bigint AS journal_offset
+    NULL::bigint AS journal_offset,
+    NULL::boolean AS may_have_emitted
 WHERE false;
 
 -- A call of log_call_journals_v1. Its columns are the arguments of log_open_journal_v1 or log_record_result_v1.

@@ -86,7 +86,8 @@ SELECT
     NULL::uuid[] AS excluded,          -- the ready partitions of a lower one
     NULL::boolean AS records_completions, -- set by _load_queue
     NULL::integer AS retry_limit,      -- set by _load_queue, only for the queue of a task
-    NULL::boolean AS has_journals      -- set by _load_queue
+    NULL::boolean AS has_journals,     -- set by _load_queue
+    NULL::boolean AS has_emitted       -- set by _load_queue
 WHERE false;
 
 -- A range of offsets that a pop is about to deliver from one partition. Only an unordered partition can have several.

@@ -60,6 +60,9 @@ BEGIN
             END IF;
         END IF;
         IF v_slices IS NOT NULL THEN
+            IF r_pop.has_emitted THEN
+                PERFORM queen._retract_earlier_runs(r_pop, v_slices);
+            END IF;
             RETURN CASE WHEN cardinality(v_slices) > 0 THEN v_slices END;
         END IF;
         -- If no batch was readable, _deliver has moved the cursors past them.
@@ -74,6 +77,9 @@ BEGIN
     IF r_pop.separate_leases IS NOT TRUE AND (v_slices[1].due_in_seconds IS NOT NULL
        OR v_slices[1].partition_id <> v_slices[cardinality(v_slices)].partition_id) THEN
         PERFORM queen._record_lease_members(v_slices);
+    END IF;
+    IF r_pop.has_emitted THEN
+        PERFORM queen._retract_earlier_runs(r_pop, v_slices);
     END IF;
     RETURN v_slices;
 END $$;

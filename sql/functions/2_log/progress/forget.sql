@@ -63,7 +63,7 @@ BEGIN
 END $$;
 
 /*
- * Deletes the redrives, timer outcomes and journals of deleted messages from p_from to below p_below in each partition,
+ * Deletes the redrives, timer outcomes, journals and emitted values of deleted messages from p_from to below p_below in each partition,
  * and returns their number. NULL is no bound. They stay while the job goes on as a dead letter or a later redrive, so the
  * deletion of either calls this again.
  *
@@ -97,7 +97,7 @@ BEGIN
     SELECT (SELECT count(*) FROM timers) + count(*) AS deleted, array_agg(d.origin_partition_id) AS ids, array_agg(d.origin_offset) AS offsets
     INTO r FROM redrives d;
     PERFORM queen._forget_references_to(r.ids, r.offsets) WHERE r.ids IS NOT NULL;
-    RETURN r.deleted + queen._forget_journals(p_ids, p_from, p_below, p_max);
+    RETURN r.deleted + queen._forget_journals(p_ids, p_from, p_below, p_max) + queen._forget_emitted(p_ids, p_from, p_below, p_max);
 END $$;
 
 -- Calls _forget_references for those of the given messages that are deleted.

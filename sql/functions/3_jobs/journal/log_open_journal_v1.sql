@@ -26,6 +26,7 @@ DECLARE
     v_free_bytes bigint := 8388608;
     v_entries json[] := '{}';
     v_retrying json[];
+    v_emitted text[];
     v_postpone_ms integer := 0;
 BEGIN
     DELETE FROM queen.log_cancellations x
@@ -41,6 +42,9 @@ BEGIN
     END IF;
     IF p_step IS NULL THEN
         v_postpone_ms := queen._await_forgotten(j);
+        IF j.may_have_emitted THEN
+            v_emitted := queen._unfinished_emitters(ROW(j.journal_id, j.journal_offset));
+        END IF;
         -- A loop, because the outputs of children have a limit for the whole response.
         FOR r IN
             SELECT * FROM queen.job_journal e
@@ -66,7 +70,7 @@ BEGIN
     v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN json_build_object('journalId', queen._hash_uuid(concat_ws('/', j.journal_id, j.journal_offset, v_id_hash,
             queen._latest_rewind(p_partition_id, p_offset))),
-        'entries', v_entries, 'retrying', v_retrying, 'postponeMs', v_postpone_ms,
+        'entries', v_entries, 'retrying', v_retrying, 'emitted', v_emitted, 'postponeMs', v_postpone_ms,
         'canceled', j.canceled, 'lastAttempt', queen._is_last_attempt(j));
 END $$;
 COMMENT ON FUNCTION queen.log_open_journal_v1(uuid, bigint, text, text, text, uuid) IS

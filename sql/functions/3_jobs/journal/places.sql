@@ -31,7 +31,7 @@ BEGIN
     j.journal_offset := r_journal."offset";
     PERFORM pg_advisory_xact_lock_shared(queen._journal_lock(j.journal_id, j.journal_offset));
     j.canceled := queen._is_canceled(p_partition_id, j.consumer_group, p_offset);
-    SELECT q.id, q.encryption_enabled, q.has_journals INTO r FROM queen.queues q
+    SELECT q.id, q.encryption_enabled, q.has_journals, q.has_emitted INTO r FROM queen.queues q
     WHERE q.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = p_partition_id)
       AND (q.tenant_id = j.tenant_id AND q.deleted_at IS NULL) IS TRUE
       AND EXISTS (SELECT FROM queen._live_delivery(p_partition_id, j.consumer_group, p_offset, p_lease_id, '-infinity'));
@@ -41,6 +41,7 @@ BEGIN
         UPDATE queen.queues q SET has_journals = true WHERE q.id = r.id AND NOT q.has_journals;
     END IF;
     j.encrypted := r.encryption_enabled IS TRUE;
+    j.may_have_emitted := r.has_emitted;
     RETURN j;
 END $$;
 

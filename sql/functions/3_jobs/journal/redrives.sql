@@ -93,7 +93,7 @@ END $$;
  * Completes the rewind of a job whose dead letter has just been redriven. j is its status from before that.
  *
  * Locks:     as _forget_entries and _recount_entries.
- * Bounds:    as _forget_entries. Checks do the work for the children of forgotten spawns.
+ * Bounds:    as _forget_entries, and the values that the forgotten steps have emitted. Checks do the work for the children of forgotten spawns.
  */
 CREATE OR REPLACE FUNCTION queen._rewind(j queen.job_row_v2, p_entries queen.job_journal[]) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
@@ -103,6 +103,7 @@ BEGIN
     UPDATE queen.log_redrives x SET rewound = true WHERE x.origin_partition_id = j.partition_id AND x.origin_offset = j."offset";
     PERFORM queen._forget_entries(p_entries), queen._recount_entries(k);
     PERFORM queen._forget_spawn(e) FROM unnest(p_entries) e WHERE e.kind = 'spawn';
+    PERFORM queen._retract_emitted(k.partition_id, k."offset", step) FROM unnest(queen._unfinished_emitters(k)) step;
     -- A forgotten step can be in the generator of a spawn that is kept. That must read its items again.
     UPDATE queen.job_journal s SET state = 'started', ended_at = NULL
     WHERE s.partition_id = k.partition_id AND s."offset" = k."offset" AND s.kind = 'spawn' AND EXISTS (

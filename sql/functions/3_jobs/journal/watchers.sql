@@ -71,12 +71,16 @@ END $$;
 
 /*
  * Prepares for the redrive of dead letters to the given messages. A child is unfinished again, and a parent is watched again,
- * so that its cancellation reaches its children. So is the job of a hook. Another queue begins to look for journals.
+ * so that its cancellation reaches its children. So is the job of a hook. Another queue begins to look for journals
+ * and emitted values.
  *
  * Locks:     the caller holds the dead letters. As _forget_entries; that queue, SKIP LOCKED, because it precedes them in the lock order.
  */
 CREATE OR REPLACE FUNCTION queen._follow_redrives(p_ids uuid[], p_partition_ids uuid[], p_offsets bigint[]) RETURNS void
 LANGUAGE plpgsql VOLATILE STRICT AS $$
+DECLARE
+    v_has_journals boolean;
+    v_has_emitted boolean;
 BEGIN
     -- The hook of a job that is redriven only to be canceled must see its failures.
     PERFORM queen._forget_failures(ARRAY(
@@ -98,13 +102,15 @@ BEGIN
     PERFORM queen._move_signals(ROW(d.partition_id, -1), hashtext(u.id::text COLLATE "C"), ROW(u.partition_id, u.at), 0)
     FROM unnest(p_ids, p_partition_ids, p_offsets) u (id, partition_id, at)
     CROSS JOIN LATERAL (SELECT x.partition_id FROM queen.log_dlq x WHERE x.id = u.id AND (x."offset" < 0) IS TRUE OFFSET 0) d;
-    UPDATE queen.queues q SET has_journals = true
+    SELECT bool_or(origins.has_journals), bool_or(origins.has_emitted) INTO v_has_journals, v_has_emitted
+    FROM unnest(p_ids) u (id)
+    CROSS JOIN LATERAL (SELECT y.queue_id FROM queen.log_dlq y WHERE y.id = u.id OFFSET 0) d
+    CROSS JOIN LATERAL (SELECT y.has_journals, y.has_emitted FROM queen.queues y WHERE y.id = d.queue_id OFFSET 0) origins;
+    UPDATE queen.queues q SET has_journals = q.has_journals OR v_has_journals, has_emitted = q.has_emitted OR v_has_emitted
     WHERE q.id = (
         SELECT x.id FROM queen.queues x
-        WHERE x.id = (SELECT o.queue_id FROM queen._owner(p_partition_ids[1]) o) AND NOT x.has_journals AND EXISTS (
-            SELECT FROM unnest(p_ids) u (id)
-            CROSS JOIN LATERAL (SELECT y.queue_id FROM queen.log_dlq y WHERE y.id = u.id OFFSET 0) d
-            WHERE (SELECT y.has_journals FROM queen.queues y WHERE y.id = d.queue_id))
+        WHERE x.id = (SELECT o.queue_id FROM queen._owner(p_partition_ids[1]) o)
+          AND (v_has_journals AND NOT x.has_journals OR v_has_emitted AND NOT x.has_emitted)
         FOR NO KEY UPDATE SKIP LOCKED);
 END $$;
 

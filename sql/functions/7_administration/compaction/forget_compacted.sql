@@ -16,6 +16,7 @@ BEGIN
         UNION ALL SELECT FROM queen.log_cancellations x WHERE x.partition_id = p_partition_id
         UNION ALL SELECT FROM queen.log_timer_outcomes x WHERE x.partition_id = p_partition_id
         UNION ALL SELECT FROM queen.job_journal x WHERE x.partition_id = p_partition_id
+        UNION ALL SELECT FROM queen.job_emitted x WHERE x.partition_id = p_partition_id
         UNION ALL SELECT FROM queen.log_redrives x WHERE x.partition_id = p_partition_id) THEN
         RETURN;
     END IF;
