@@ -31,7 +31,7 @@ func (j *jobs) Read(ctx context.Context, call func(context.Context, db.Querier) 
 	return call(ctx, j)
 }
 
-func (j *jobs) FollowJobs(_ context.Context, followers json.RawMessage) (rows []db.JobNewsRow, err error) {
+func (j *jobs) FollowJobs(_ context.Context, followers []byte) (rows []db.JobNewsRow, err error) {
 	version := j.version.Load().(string)
 	if version == "" {
 		return nil, errOutage

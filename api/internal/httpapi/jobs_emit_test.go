@@ -108,7 +108,7 @@ func TestAWaitingRequestReturnsWithNewsFromAnotherServer(t *testing.T) {
 	require.Nil(t, update.Job)
 
 	values = awaitUpdate(reader, known+"&emitted=true&after="+update.Emitted.Cursor)
-	writer.AckWith(``, job)
+	writer.Do("POST", "/api/v1/ack", fmt.Sprintf(`{"transactionId":%q,"partitionId":%q,"leaseId":%q}`, job.TransactionID, job.PartitionID, job.LeaseID))
 	require.Equal(t, "completed", status().Job.State)
 	require.Equal(t, &wire.EmittedPage{Items: []wire.EmittedItem{}, Cursor: update.Emitted.Cursor, State: "completed", Ended: true}, values().Emitted)
 }

@@ -85,6 +85,8 @@ var resultMarks = map[string]string{
 
 	"GET /api/v1/doctor": "findings total",
 
+	"POST /api/v1/emitted": "results",
+
 	"POST /api/v1/enqueue": "jobs",
 
 	"POST /api/v1/fetch": "entries",

@@ -124,6 +124,9 @@ func (t *DatabaseTransaction) Ack(ctx context.Context, m rest.PoppedMessage) err
 		return nil
 	}
 	flushProgress(ctx)
+	if err := flushEmitted(ctx, &m); err != nil {
+		return err
+	}
 	follows := "none"
 	if reserveOutput(&m) {
 		follows = m.LeaseID

@@ -11,9 +11,6 @@ import (
 	"regent.local/regent/api/sdk/go/rest"
 )
 
-// The delays between the requests of Wait.
-const firstPoll, lastPoll = 20 * time.Millisecond, time.Second
-
 // ErrNoOutput is returned by [Job.Wait] for a job that has completed, if its output type cannot be nil and it has no
 // output. That has expired, or with OneRunPer a newer job has run in its place. For any type, it is wrapped with the
 // reason if the handler's result could not be stored.
@@ -215,42 +212,28 @@ func (j *Job[R]) status(job rest.Job) (JobStatus[R], error) {
 // After an enqueue in a transaction, it waits up to ten seconds for the commit. With a handler's context, it gives up
 // the handler's slot of Worker.MaxRunning meanwhile, and afterward waits for one.
 func (j *Job[R]) Wait(ctx context.Context) (output R, err error) {
-	if j.client == nil {
-		return output, errNoClient
+	if err := j.runCaptured(ctx); err != nil {
+		return output, err
 	}
-	if j.client.isCaptured() {
-		if err := j.client.store.Await(ctx, j.reference); err != nil {
-			return output, err
-		}
-	}
-	began, unseenFor, latest := time.Now(), j.unseenFor, "its status has not been read"
-	for delay := time.Duration(0); sleep(ctx, delay); delay = min(max(delay+delay/2, firstPoll), lastPoll) {
-		if l, ok := ctx.Value(loanKey{}).(*loan); ok && delay == firstPoll {
-			l.beginWait()
-			defer l.endWait()
-		}
-		job, err := j.client.once().JobStatus(ctx, j.reference, j.group)
+	f := j.follow()
+	lender, mayLend := ctx.Value(loanKey{}).(*loan)
+	for {
+		isRead, err := f.next(ctx)
 		switch {
-		case err != nil && ctx.Err() != nil:
-			continue
-		case err != nil && !transient(err):
-			return output, err
 		case err != nil:
-			latest = fmt.Sprint("its status cannot be read: ", err)
-			continue
-		case orZero(job.OutputPending):
-			latest = "its state is completed, but its handler has not returned"
-			continue
-		case job.State == rest.JobCompleted:
-			return j.output(job)
-		case job.State == rest.JobDeadLetter, job.State == rest.JobCanceled, job.State == rest.JobUnknown && time.Since(began) >= unseenFor:
-			return output, &JobFailedError{j.task, job.State, int(orZero(job.Attempts)), orZero(job.LastError)}
-		case job.State != rest.JobUnknown:
-			unseenFor = 0
+			return output, err
+		case isRead && f.hasEnded() && f.job.State == rest.JobCompleted:
+			return j.output(f.job)
+		case isRead && f.hasEnded():
+			return output, &JobFailedError{j.task, f.job.State, int(orZero(f.job.Attempts)), orZero(f.job.LastError)}
+		case ctx.Err() != nil:
+			return output, j.unfinished(ctx, f)
+		case mayLend:
+			mayLend = false
+			lender.beginWait()
+			defer lender.endWait()
 		}
-		latest = describeJob(job.State, orZero(job.LastError))
 	}
-	return output, fmt.Errorf("the job of task %q has not finished (%s): %w", j.task, latest, ctx.Err())
 }
 
 // output returns the output of a completed job. The zero value stands for a missing one only if it would not be stored.

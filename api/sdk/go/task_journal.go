@@ -65,6 +65,7 @@ func checkName(name string) error {
 type journalResponse struct {
 	JournalID         uuid.UUID
 	Entries, Retrying []rest.JournalEntry
+	Emitted           []string
 	Earlier, Failure  *rest.JournalEntry
 	RetryAfterMs      *int32
 	LastAttempt       bool
@@ -133,6 +134,9 @@ func transientForRun(err error) bool { return transient(err) && !isUndecryptable
 func (r *jobRun) openJournal() error {
 	response, err := r.sendShared(r.ctx, actionOpen, map[string]any{})
 	r.journalID, r.entries, r.retrying = response.JournalID, byKey(response.Entries), byKey(response.Retrying)
+	for _, step := range response.Emitted {
+		r.emitters.earlier.Store(step, true)
+	}
 	if response.PostponeMs > 0 && !response.Canceled { // children that a rewind has forgotten have not ended
 		return r.stop(suspension(time.Duration(response.PostponeMs) * time.Millisecond))
 	}

@@ -32,6 +32,7 @@ func leasedJobOf(m *rest.PoppedMessage) leasedJob { return leasedJob{m.LeaseID, 
 // newHandler returns the task's handler. Its result is encoded and sent outside the timeout and the middleware, and only
 // if the attempt has succeeded.
 func (t *Task[P, R]) newHandler(w *worker) handler {
+	sender := newEmitSender(w)
 	keeping := func(keep func(R)) handler {
 		handle := func(ctx context.Context, m Message[P]) error {
 			result, err := t.handle(ctx, m)
@@ -41,9 +42,9 @@ func (t *Task[P, R]) newHandler(w *worker) handler {
 			return err
 		}
 		if t.options.Steps {
-			return handlerWithSteps(w, handle)
+			return handlerWithSteps(w, sender, handle)
 		}
-		return handlerWithoutSteps(w, handle)
+		return handlerWithoutSteps(w, sender, handle)
 	}
 	if _, none := any(new(R)).(*NoOutput); none {
 		return keeping(func(R) {})

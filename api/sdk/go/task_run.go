@@ -42,6 +42,7 @@ type jobRun struct {
 	delivery  delivery
 	reference string
 	job       *runningJob
+	emitters  *jobEmitters
 	ctx       context.Context // the handler's
 
 	// open sets the next fields at the first call. They do not change afterward.
@@ -81,16 +82,17 @@ type jobRun struct {
 var runs sync.Map
 
 // handlerWithSteps returns the handler of a task with Steps.
-func handlerWithSteps[P any](w *worker, handle func(context.Context, Message[P]) error) handler {
+func handlerWithSteps[P any](w *worker, sender *emitSender, handle func(context.Context, Message[P]) error) handler {
 	return func(ctx context.Context, d delivery) error {
 		// Middleware can neither complete a job with this error nor run its handler again.
 		var final atomic.Pointer[error]
+		emitters := &jobEmitters{sender: sender, message: &d.messages()[0]}
 		err := singleHandler(func(ctx context.Context, m Message[P]) error {
 			return observe.Call(ctx, func() error {
 				if err := final.Load(); err != nil {
 					return *err
 				}
-				r := &jobRun{worker: w, delivery: d, reference: m.Reference(), uses: map[entryKey]int32{}}
+				r := &jobRun{worker: w, delivery: d, reference: m.Reference(), emitters: emitters, uses: map[entryKey]int32{}}
 				err := r.run(ctx, func(ctx context.Context) error { return handle(ctx, m) })
 				if r.isFinal(err) {
 					final.Store(&err)
@@ -103,19 +105,22 @@ func handlerWithSteps[P any](w *worker, handle func(context.Context, Message[P])
 }
 
 // handlerWithoutSteps returns the handler of any other task.
-func handlerWithoutSteps[P any](w *worker, handle func(context.Context, Message[P]) error) handler {
-	return singleHandler(func(ctx context.Context, m Message[P]) error {
-		if orZero(m.HasJournal) {
-			return misuse("%w", errHasJournal)
-		}
-		return observe.Call(ctx, func() error {
-			err := handle(ctx, m)
-			if j := runningJobOf(ctx); j != nil && j.misuse.Load() != nil {
-				return *j.misuse.Load()
+func handlerWithoutSteps[P any](w *worker, sender *emitSender, handle func(context.Context, Message[P]) error) handler {
+	return func(ctx context.Context, d delivery) error {
+		emitters := &jobEmitters{sender: sender, message: &d.messages()[0]}
+		return singleHandler(func(ctx context.Context, m Message[P]) error {
+			if orZero(m.HasJournal) {
+				return misuse("%w", errHasJournal)
 			}
-			return err
-		})
-	})(w)
+			return observe.Call(ctx, func() error {
+				err := emitters.surround(ctx, "", func(ctx context.Context) error { return handle(ctx, m) })
+				if j := runningJobOf(ctx); j != nil && j.misuse.Load() != nil {
+					return *j.misuse.Load()
+				}
+				return err
+			})
+		})(w)(ctx, d)
+	}
 }
 
 func (r *jobRun) message() *rest.PoppedMessage { return &r.delivery.messages()[0] }

@@ -172,11 +172,22 @@ func (s *runningStep) entry(ctx context.Context, begin beginFunction, f stepFunc
 		return entry, cmp.Or(r.check(), fmt.Errorf("step %q has not begun: %w", s.name, ctx.Err()))
 	}
 	s.call, s.key = c, uuid.NewSHA1(r.journalID, []byte(s.name))
-	entry, err = s.executeAndRecord(ctx, begin, f)
+	entry, err = s.executeAndRecord(ctx, begin, s.emitting(f))
 	if r.hasTimedOut() && (err == nil || errors.Is(err, ErrSuspended)) {
 		r.noteLateStep()
 	}
 	return entry, err
+}
+
+// emitting returns a function that lets f emit values, and stores them before the step is recorded.
+func (s *runningStep) emitting(f stepFunction) stepFunction {
+	return func(ctx context.Context) (value json.RawMessage, err error) {
+		err = s.run.emitters.surround(ctx, s.name, func(ctx context.Context) (err error) {
+			value, err = f(ctx)
+			return err
+		})
+		return value, err
+	}
 }
 
 func (s *runningStep) execute(ctx context.Context, begin beginFunction, f stepFunction) (json.RawMessage, error) {
@@ -194,6 +205,9 @@ func (s *runningStep) executeAndRecord(ctx context.Context, begin beginFunction,
 	r, c := s.run, s.run.worker.client
 	value, err := s.executeInTime(ctx, begin, f)
 	own := rest.JournalEntry{Value: value}
+	if _, isUnstored := err.(unstoredError); isUnstored { // as after an error of the journal, the step has not failed
+		return own, r.stop(err)
+	}
 	refusal, isRefused := errors.AsType[refusedStep](err)
 	if err != nil && (!isRefused || c.isCaptured()) {
 		return s.recordError(ctx, err)

@@ -103,6 +103,9 @@ func (c *Client) Commit(ctx context.Context, t *Transaction) ([]rest.Transaction
 			return nil, err
 		}
 		flushProgress(ctx)
+		if err := flushEmitted(ctx, &t.acked[i]); err != nil {
+			return nil, err
+		}
 		if err := c.requestReservation(ctx, &t.acked[i]); err != nil {
 			return nil, err
 		}

@@ -82,6 +82,7 @@ type job struct {
 	hasCancelHook bool
 	// hook is the job of its OnCancel. hookOf is the job that a job of either hook is about.
 	hook, hookOf *job
+	emitted      emitted
 	*journal
 }
 

@@ -150,7 +150,7 @@ func (j *job) open() map[string]any {
 	}
 	ended := slices.DeleteFunc(j.listEntries(), func(e rest.JournalEntry) bool { return e.Kind == "signal" || isOpen(e) })
 	retrying := slices.DeleteFunc(j.listEntries(), func(e rest.JournalEntry) bool { return !isOpen(e) })
-	response := map[string]any{"journalId": j.id, "entries": ended, "retrying": retrying}
+	response := map[string]any{"journalId": j.id, "entries": ended, "retrying": retrying, "emitted": j.unfinishedEmitters()}
 	if !haveEnded(j.forgottenChildren) {
 		j.awaiting, j.hasNewWait = &rest.JournalEntry{Kind: "rewind"}, false
 		response["postponeMs"] = longestPostponement.Milliseconds()

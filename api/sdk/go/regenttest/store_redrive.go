@@ -96,6 +96,11 @@ func (s *store) redrive(j *job, fromStep string) {
 		}
 	}
 	j.remove(forgotten...)
+	if fromStep != "" {
+		for _, step := range j.unfinishedEmitters() {
+			j.emitted.retract(step)
+		}
+	}
 	for _, e := range j.entries { // a spawn must read its items again if a forgotten call was among them
 		if e.Kind == "spawn" && e.EndedAt != nil && slices.ContainsFunc(forgotten, func(f *rest.JournalEntry) bool {
 			return f.Kind != "signal" && f.CreatedAt.After(e.CreatedAt) && f.CreatedAt.Before(*e.EndedAt)

@@ -59,10 +59,16 @@ func (s *store) respond(r *http.Request) (status int, body any) {
 		if j := s.find(reference); j != nil && status.State == rest.JobRetrying {
 			status.Postponed = new(j.isPostponed)
 		}
+		if action == "updates" {
+			return s.find(reference).answerUpdate(status, r)
+		}
 		return http.StatusOK, status
 	}
 	if action, found := strings.CutPrefix(path, "journal/"); found {
 		return s.answerJournal(action, r)
+	}
+	if path == "emitted" {
+		return s.answerEmit(r)
 	}
 	if path == "outputs" || path == "progress" {
 		return s.setValue(r)

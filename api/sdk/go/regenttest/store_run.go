@@ -263,6 +263,7 @@ func (r *run) start(j *job, cancel context.CancelCauseFunc) (task capture.Task, 
 	}
 	j.attempts, j.retryLimit = j.attempts+1, *cmp.Or(task.Definition.RetryLimit, new(int32(defaultRetryLimit)))
 	j.wasStarted = true
+	j.emitted.retract("")
 	r.applyDefinition(j)
 	j.interrupt, j.status.State, j.status.RunAt, j.status.StartedAt, j.status.Attempts = cancel, rest.JobRunning, nil, new(time.Now()), new(j.attempts)
 	m = rest.PoppedMessage{

@@ -2192,6 +2192,107 @@ type DoctorReport struct {
 	Total int64 `json:"total"`
 }
 
+// EmitRequest defines model for EmitRequest.
+type EmitRequest struct {
+	// Batches At most one for each step or job.
+	Batches []EmittedBatch `json:"batches"`
+}
+
+// EmitResponse defines model for EmitResponse.
+type EmitResponse struct {
+	// Results In the order of the batches.
+	Results []EmitResult `json:"results"`
+}
+
+// EmitResult defines model for EmitResult.
+type EmitResult struct {
+	// Error Why it is refused.
+	Error *string `json:"error,omitempty"`
+
+	// Status One of these. stored: the job has the values. busy: send the batch again. dropped: send no further values of this run, because the job has 16 MiB of them or the step has been recorded. lease_lost: the lease has ended. refused: the batch cannot be stored.
+	//
+	// Example: stored
+	Status string `json:"status"`
+}
+
+// EmittedBatch defines model for EmittedBatch.
+type EmittedBatch struct {
+	// Batch Counts the batches of the run. Send the next one only when this one is stored.
+	Batch int32 `json:"batch"`
+
+	// ConsumerGroup Group that received the message.
+	//
+	// Example: billing
+	ConsumerGroup *string `json:"consumerGroup,omitempty"`
+
+	// LeaseID The value from the popped message.
+	LeaseID string `json:"leaseId"`
+
+	// Offset The value from the popped message.
+	Offset int64 `json:"offset"`
+
+	// PartitionID The value from the popped message.
+	//
+	// Example: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+	PartitionID string `json:"partitionId"`
+
+	// Run Raise it when the step or job runs again under the same lease.
+	Run *int64 `json:"run,omitempty"`
+
+	// Step The name of the running step. A job without steps has none.
+	//
+	// Example: answer
+	Step *string `json:"step,omitempty"`
+
+	// Values JSON values of at most 1 MiB each.
+	Values []json.RawMessage `json:"values"`
+}
+
+// EmittedItem defines model for EmittedItem.
+type EmittedItem struct {
+	// Cursor Pass it as after to continue behind this item.
+	//
+	// Example: 17
+	Cursor string `json:"cursor"`
+
+	// Encrypted The value is missing, because it is encrypted. Only the command line gets such items, when it uses no server.
+	Encrypted *bool `json:"encrypted,omitempty"`
+
+	// Retracted Discard the earlier items of this step, because it runs again or a rewind has forgotten it.
+	Retracted *bool `json:"retracted,omitempty"`
+
+	// Step Absent for a job without steps.
+	//
+	// Example: answer
+	Step *string `json:"step,omitempty"`
+
+	// Truncated The further values of this step were dropped, because the job has 16 MiB of them.
+	Truncated *bool `json:"truncated,omitempty"`
+
+	// Value Absent from a notice.
+	Value json.RawMessage `json:"value,omitempty"`
+}
+
+// EmittedPage defines model for EmittedPage.
+type EmittedPage struct {
+	// Cursor Pass it as after in the next request.
+	//
+	// Example: 17
+	Cursor string `json:"cursor"`
+
+	// Ended The job has ended or is unknown, and has no further items.
+	Ended bool          `json:"ended"`
+	Items []EmittedItem `json:"items"`
+
+	// More Further items are stored, so the next request need not wait.
+	More bool `json:"more"`
+
+	// State The state of the job when the page was read.
+	//
+	// Example: running
+	State string `json:"state"`
+}
+
 // EnqueueRequest defines model for EnqueueRequest.
 type EnqueueRequest struct {
 	// ApplyDefinition A caller that has the task's code sends false, and then only the given options apply.
@@ -2964,6 +3065,9 @@ type JobDetails struct {
 	// FailedAt The time of the last error of an unfinished job.
 	FailedAt *time.Time `json:"failedAt,omitempty"`
 
+	// HasEmitted Whether it has ever emitted a value.
+	HasEmitted *bool `json:"hasEmitted,omitempty"`
+
 	// HasJournal Whether its journal has any entry, including a signal.
 	HasJournal *bool `json:"hasJournal,omitempty"`
 
@@ -3306,6 +3410,17 @@ type JobStepRequest struct {
 
 	// To Only jobs that finished before this time, or if they have not finished, that were enqueued then.
 	To *string `json:"to,omitempty"`
+}
+
+// JobUpdate defines model for JobUpdate.
+type JobUpdate struct {
+	Emitted *EmittedPage `json:"emitted,omitempty"`
+	Job     *Job         `json:"job,omitempty"`
+
+	// Version Changes with the state, attempts and progress of the job. Pass it in the next request.
+	//
+	// Example: 5f2b7c01e9a4d388
+	Version string `json:"version"`
 }
 
 // JobWait defines model for JobWait.
@@ -4479,6 +4594,9 @@ type OpenJournalRequest struct {
 type OpenJournalResponse struct {
 	// Canceled Whether the job has been canceled.
 	Canceled *bool `json:"canceled,omitempty"`
+
+	// Emitted The steps that have emitted values and have not ended. When one runs again, its first batch retracts them.
+	Emitted *[]string `json:"emitted,omitempty"`
 
 	// Entries The steps, waits, spawns and patches that have ended. It has no signals.
 	Entries []JournalEntry `json:"entries"`
@@ -9711,6 +9829,24 @@ type RetryJobParams struct {
 	ConsumerGroup *string `form:"consumerGroup,omitempty" json:"consumerGroup,omitempty"`
 }
 
+// GetJobUpdateParams defines parameters for GetJobUpdate.
+type GetJobUpdateParams struct {
+	// ConsumerGroup Selects one group. __QUEUE_MODE__ means consumers without a group.
+	ConsumerGroup *string `form:"consumerGroup,omitempty" json:"consumerGroup,omitempty"`
+
+	// Version The value from the previous response. Without it, the request does not wait.
+	Version *string `form:"version,omitempty" json:"version,omitempty"`
+
+	// Emitted Also return the job's emitted values, and end the wait when there are new ones.
+	Emitted *bool `form:"emitted,omitempty" json:"emitted,omitempty"`
+
+	// After With emitted, the cursor of an item or a page. By default, the values begin with the first.
+	After *string `form:"after,omitempty" json:"after,omitempty"`
+
+	// WaitMs How long to wait for news.
+	WaitMs *int32 `form:"waitMs,omitempty" json:"waitMs,omitempty"`
+}
+
 // ListMessagesParams defines parameters for ListMessages.
 type ListMessagesParams struct {
 	// Queue Only of this queue.
@@ -10346,6 +10482,9 @@ type RedriveDeadLettersJSONRequestBody = DeadLetterBatchRequest
 
 // ReplayDeadLetterJSONRequestBody defines body for ReplayDeadLetter for application/json ContentType.
 type ReplayDeadLetterJSONRequestBody = ReplayRequest
+
+// EmitValuesJSONRequestBody defines body for EmitValues for application/json ContentType.
+type EmitValuesJSONRequestBody = EmitRequest
 
 // EnqueueTaskJobsJSONRequestBody defines body for EnqueueTaskJobs for application/json ContentType.
 type EnqueueTaskJobsJSONRequestBody = EnqueueRequest
@@ -11299,6 +11438,24 @@ type ClientInterface interface {
 	// Corresponds with GET /api/v1/doctor (the `RunDoctor` operationId).
 	RunDoctor(ctx context.Context, params *RunDoctorParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
+	// EmitValuesWithBody Store the values that jobs have emitted
+	//
+	// Send all values of a step before its record, and those of a job before its ack. The first batch of a run retracts the earlier values of its step, so send an empty one before you run a step that the journal lists under emitted. The values of an encrypted queue are encrypted. The request is safe to retry.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /api/v1/emitted (the `EmitValues` operationId).
+	EmitValuesWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// EmitValues Store the values that jobs have emitted
+	//
+	// Send all values of a step before its record, and those of a job before its ack. The first batch of a run retracts the earlier values of its step, so send an empty one before you run a step that the journal lists under emitted. The values of an encrypted queue are encrypted. The request is safe to retry.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /api/v1/emitted (the `EmitValues` operationId).
+	EmitValues(ctx context.Context, body EmitValuesJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
 	// EnqueueTaskJobsWithBody Enqueue jobs of a task
 	//
 	// Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
@@ -11566,6 +11723,13 @@ type ClientInterface interface {
 	//
 	// Corresponds with POST /api/v1/jobs/{reference}/signals (the `SignalJob` operationId).
 	SignalJob(ctx context.Context, reference string, body SignalJobJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// GetJobUpdate Wait for the status or the emitted values of a job
+	//
+	// Returns when the status differs from version, when the job has items after the cursor, or after waitMs. It can also return earlier without news. Any server can continue with the version and the cursor of another.
+	//
+	// Corresponds with GET /api/v1/jobs/{reference}/updates (the `GetJobUpdate` operationId).
+	GetJobUpdate(ctx context.Context, reference string, params *GetJobUpdateParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// AwaitEntryWithBody Wait for a time, a signal or children, or record a patch
 	//
@@ -13721,6 +13885,44 @@ func (c *Client) RunDoctor(ctx context.Context, params *RunDoctorParams, reqEdit
 	return c.Client.Do(req)
 }
 
+// EmitValuesWithBody Store the values that jobs have emitted
+//
+// Send all values of a step before its record, and those of a job before its ack. The first batch of a run retracts the earlier values of its step, so send an empty one before you run a step that the journal lists under emitted. The values of an encrypted queue are encrypted. The request is safe to retry.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /api/v1/emitted (the `EmitValues` operationId).
+func (c *Client) EmitValuesWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewEmitValuesRequestWithBody(c.Server, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// EmitValues Store the values that jobs have emitted
+//
+// Send all values of a step before its record, and those of a job before its ack. The first batch of a run retracts the earlier values of its step, so send an empty one before you run a step that the journal lists under emitted. The values of an encrypted queue are encrypted. The request is safe to retry.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /api/v1/emitted (the `EmitValues` operationId).
+func (c *Client) EmitValues(ctx context.Context, body EmitValuesJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewEmitValuesRequest(c.Server, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
 // EnqueueTaskJobsWithBody Enqueue jobs of a task
 //
 // Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
@@ -14299,6 +14501,23 @@ func (c *Client) SignalJobWithBody(ctx context.Context, reference string, conten
 // Corresponds with POST /api/v1/jobs/{reference}/signals (the `SignalJob` operationId).
 func (c *Client) SignalJob(ctx context.Context, reference string, body SignalJobJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
 	req, err := NewSignalJobRequest(c.Server, reference, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// GetJobUpdate Wait for the status or the emitted values of a job
+//
+// Returns when the status differs from version, when the job has items after the cursor, or after waitMs. It can also return earlier without news. Any server can continue with the version and the cursor of another.
+//
+// Corresponds with GET /api/v1/jobs/{reference}/updates (the `GetJobUpdate` operationId).
+func (c *Client) GetJobUpdate(ctx context.Context, reference string, params *GetJobUpdateParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewGetJobUpdateRequest(c.Server, reference, params)
 	if err != nil {
 		return nil, err
 	}
@@ -19786,6 +20005,46 @@ func NewRunDoctorRequest(server string, params *RunDoctorParams) (*http.Request,
 	return req, nil
 }
 
+// NewEmitValuesRequest calls the generic EmitValues builder with application/json body
+func NewEmitValuesRequest(server string, body EmitValuesJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := runtime.JSONMarshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewEmitValuesRequestWithBody(server, "application/json", bodyReader)
+}
+
+// NewEmitValuesRequestWithBody constructs an http.Request for the EmitValues method, with any body, and a specified content type
+func NewEmitValuesRequestWithBody(server string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := "/api/v1/emitted"
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
 // NewEnqueueTaskJobsRequest calls the generic EnqueueTaskJobs builder with application/json body
 func NewEnqueueTaskJobsRequest(server string, body EnqueueTaskJobsJSONRequestBody) (*http.Request, error) {
 	var bodyReader io.Reader
@@ -21282,6 +21541,115 @@ func NewSignalJobRequestWithBody(server string, reference string, contentType st
 	}
 
 	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
+// NewGetJobUpdateRequest constructs an http.Request for the GetJobUpdate method
+func NewGetJobUpdateRequest(server string, reference string, params *GetJobUpdateParams) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "reference", reference, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := "/api/v1/jobs/" + pathParam0 + "/updates"
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	if params != nil {
+		// queryValues collects non-styled parameters (passthrough, JSON)
+		// that are safe to round-trip through url.Values.Encode().
+		queryValues := queryURL.Query()
+		// rawQueryFragments collects pre-encoded query fragments from
+		// styled parameters, preserving literal commas as delimiters
+		// per the OpenAPI spec (e.g. "color=blue,black,brown").
+		var rawQueryFragments []string
+
+		if params.ConsumerGroup != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "consumerGroup", *params.ConsumerGroup, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Version != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "version", *params.Version, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Emitted != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "emitted", *params.Emitted, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "boolean", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.After != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "after", *params.After, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.WaitMs != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "waitMs", *params.WaitMs, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: "int32"}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if encoded := queryValues.Encode(); encoded != "" {
+			rawQueryFragments = append(rawQueryFragments, encoded)
+		}
+		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
 
 	return req, nil
 }
@@ -28174,6 +28542,24 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with GET /api/v1/doctor (the `RunDoctor` operationId).
 	RunDoctorWithResponse(ctx context.Context, params *RunDoctorParams, reqEditors ...RequestEditorFn) (*RunDoctorReply, error)
 
+	// EmitValuesWithBodyWithResponse Store the values that jobs have emitted
+	//
+	// Send all values of a step before its record, and those of a job before its ack. The first batch of a run retracts the earlier values of its step, so send an empty one before you run a step that the journal lists under emitted. The values of an encrypted queue are encrypted. The request is safe to retry.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/emitted (the `EmitValues` operationId).
+	EmitValuesWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*EmitValuesReply, error)
+
+	// EmitValuesWithResponse Store the values that jobs have emitted
+	//
+	// Send all values of a step before its record, and those of a job before its ack. The first batch of a run retracts the earlier values of its step, so send an empty one before you run a step that the journal lists under emitted. The values of an encrypted queue are encrypted. The request is safe to retry.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/emitted (the `EmitValues` operationId).
+	EmitValuesWithResponse(ctx context.Context, body EmitValuesJSONRequestBody, reqEditors ...RequestEditorFn) (*EmitValuesReply, error)
+
 	// EnqueueTaskJobsWithBodyWithResponse Enqueue jobs of a task
 	//
 	// Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
@@ -28461,6 +28847,15 @@ type ClientWithResponsesInterface interface {
 	//
 	// Corresponds with POST /api/v1/jobs/{reference}/signals (the `SignalJob` operationId).
 	SignalJobWithResponse(ctx context.Context, reference string, body SignalJobJSONRequestBody, reqEditors ...RequestEditorFn) (*SignalJobReply, error)
+
+	// GetJobUpdateWithResponse Wait for the status or the emitted values of a job
+	//
+	// Returns when the status differs from version, when the job has items after the cursor, or after waitMs. It can also return earlier without news. Any server can continue with the version and the cursor of another.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /api/v1/jobs/{reference}/updates (the `GetJobUpdate` operationId).
+	GetJobUpdateWithResponse(ctx context.Context, reference string, params *GetJobUpdateParams, reqEditors ...RequestEditorFn) (*GetJobUpdateReply, error)
 
 	// AwaitEntryWithBodyWithResponse Wait for a time, a signal or children, or record a patch
 	//
@@ -34096,6 +34491,117 @@ func (r RunDoctorReply) ContentType() string {
 	return ""
 }
 
+// EmitValuesReply429Headers the declared response headers of an HTTP 429 response for EmitValues
+type EmitValuesReply429Headers struct {
+	RetryAfter *int
+}
+
+// EmitValuesReply503Headers the declared response headers of an HTTP 503 response for EmitValues
+type EmitValuesReply503Headers struct {
+	RetryAfter *int
+}
+
+type EmitValuesReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *EmitResponse
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *EmitValuesReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *EmitValuesReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r EmitValuesReply) GetJSON200() *EmitResponse {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r EmitValuesReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r EmitValuesReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r EmitValuesReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r EmitValuesReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r EmitValuesReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r EmitValuesReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r EmitValuesReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r EmitValuesReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r EmitValuesReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r EmitValuesReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r EmitValuesReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r EmitValuesReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
 // EnqueueTaskJobsReply429Headers the declared response headers of an HTTP 429 response for EnqueueTaskJobs
 type EnqueueTaskJobsReply429Headers struct {
 	RetryAfter *int
@@ -36463,6 +36969,103 @@ func (r SignalJobReply) StatusCode() int {
 
 // ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
 func (r SignalJobReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// GetJobUpdateReply429Headers the declared response headers of an HTTP 429 response for GetJobUpdate
+type GetJobUpdateReply429Headers struct {
+	RetryAfter *int
+}
+
+// GetJobUpdateReply503Headers the declared response headers of an HTTP 503 response for GetJobUpdate
+type GetJobUpdateReply503Headers struct {
+	RetryAfter *int
+}
+
+type GetJobUpdateReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *JobUpdate
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *GetJobUpdateReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *GetJobUpdateReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r GetJobUpdateReply) GetJSON200() *JobUpdate {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r GetJobUpdateReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r GetJobUpdateReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r GetJobUpdateReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r GetJobUpdateReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r GetJobUpdateReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r GetJobUpdateReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r GetJobUpdateReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r GetJobUpdateReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r GetJobUpdateReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r GetJobUpdateReply) ContentType() string {
 	if r.HTTPResponse != nil {
 		return r.HTTPResponse.Header.Get("Content-Type")
 	}
@@ -48897,6 +49500,36 @@ func (c *ClientWithResponses) RunDoctorWithResponse(ctx context.Context, params 
 	return ParseRunDoctorReply(rsp)
 }
 
+// EmitValuesWithBodyWithResponse Store the values that jobs have emitted
+//
+// Send all values of a step before its record, and those of a job before its ack. The first batch of a run retracts the earlier values of its step, so send an empty one before you run a step that the journal lists under emitted. The values of an encrypted queue are encrypted. The request is safe to retry.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/emitted (the `EmitValues` operationId).
+func (c *ClientWithResponses) EmitValuesWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*EmitValuesReply, error) {
+	rsp, err := c.EmitValuesWithBody(ctx, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseEmitValuesReply(rsp)
+}
+
+// EmitValuesWithResponse Store the values that jobs have emitted
+//
+// Send all values of a step before its record, and those of a job before its ack. The first batch of a run retracts the earlier values of its step, so send an empty one before you run a step that the journal lists under emitted. The values of an encrypted queue are encrypted. The request is safe to retry.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/emitted (the `EmitValues` operationId).
+func (c *ClientWithResponses) EmitValuesWithResponse(ctx context.Context, body EmitValuesJSONRequestBody, reqEditors ...RequestEditorFn) (*EmitValuesReply, error) {
+	rsp, err := c.EmitValues(ctx, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseEmitValuesReply(rsp)
+}
+
 // EnqueueTaskJobsWithBodyWithResponse Enqueue jobs of a task
 //
 // Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
@@ -49375,6 +50008,21 @@ func (c *ClientWithResponses) SignalJobWithResponse(ctx context.Context, referen
 		return nil, err
 	}
 	return ParseSignalJobReply(rsp)
+}
+
+// GetJobUpdateWithResponse Wait for the status or the emitted values of a job
+//
+// Returns when the status differs from version, when the job has items after the cursor, or after waitMs. It can also return earlier without news. Any server can continue with the version and the cursor of another.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /api/v1/jobs/{reference}/updates (the `GetJobUpdate` operationId).
+func (c *ClientWithResponses) GetJobUpdateWithResponse(ctx context.Context, reference string, params *GetJobUpdateParams, reqEditors ...RequestEditorFn) (*GetJobUpdateReply, error) {
+	rsp, err := c.GetJobUpdate(ctx, reference, params, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseGetJobUpdateReply(rsp)
 }
 
 // AwaitEntryWithBodyWithResponse Wait for a time, a signal or children, or record a patch
@@ -55658,6 +56306,111 @@ func ParseRunDoctorReply(rsp *http.Response) (*RunDoctorReply, error) {
 	return response, nil
 }
 
+// ParseEmitValuesReply parses an HTTP response from a EmitValuesWithResponse call
+func ParseEmitValuesReply(rsp *http.Response) (*EmitValuesReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &EmitValuesReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest EmitResponse
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers EmitValuesReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers EmitValuesReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
 // ParseEnqueueTaskJobsReply parses an HTTP response from a EnqueueTaskJobsWithResponse call
 func ParseEnqueueTaskJobsReply(rsp *http.Response) (*EnqueueTaskJobsReply, error) {
 	bodyBytes, err := io.ReadAll(rsp.Body)
@@ -57892,6 +58645,97 @@ func ParseSignalJobReply(rsp *http.Response) (*SignalJobReply, error) {
 		response.Headers429 = &headers
 	case rsp.StatusCode == 503:
 		var headers SignalJobReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseGetJobUpdateReply parses an HTTP response from a GetJobUpdateWithResponse call
+func ParseGetJobUpdateReply(rsp *http.Response) (*GetJobUpdateReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &GetJobUpdateReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest JobUpdate
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers GetJobUpdateReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers GetJobUpdateReply503Headers
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {

@@ -42,6 +42,7 @@ export const RESULT_MARKS: Record<string, string> = {
   "GET /api/v1/dlq/{id}": "transactionId partitionId queue partition consumerGroup errorMessage retryCount producerSub createdAt failedAt",
   "POST /api/v1/dlq/{id}/replay": "queue partition consumerGroup dlqId originalTransactionId replayedAs dlqRowRemoved",
   "GET /api/v1/doctor": "findings total",
+  "POST /api/v1/emitted": "results",
   "POST /api/v1/enqueue": "jobs",
   "POST /api/v1/fetch": "entries",
   "GET /api/v1/jobs": "reference queue partition transactionId partitionId offset consumerGroup attempts lastError worker runAt limited deadLetterId",

@@ -1207,6 +1207,113 @@ export type DoctorReport = {
     total: number;
 };
 
+export type EmitRequest = {
+    /**
+     * At most one for each step or job.
+     */
+    batches: Array<EmittedBatch>;
+};
+
+export type EmitResponse = {
+    /**
+     * In the order of the batches.
+     */
+    results: Array<EmitResult>;
+};
+
+export type EmitResult = {
+    /**
+     * Why it is refused.
+     */
+    error?: string;
+    /**
+     * One of these. stored: the job has the values. busy: send the batch again. dropped: send no further values of this run, because the job has 16 MiB of them or the step has been recorded. lease_lost: the lease has ended. refused: the batch cannot be stored.
+     */
+    status: string;
+};
+
+export type EmittedBatch = {
+    /**
+     * Counts the batches of the run. Send the next one only when this one is stored.
+     */
+    batch: number;
+    /**
+     * Group that received the message.
+     */
+    consumerGroup?: string | null;
+    /**
+     * The value from the popped message.
+     */
+    leaseId: string;
+    /**
+     * The value from the popped message.
+     */
+    offset: number;
+    /**
+     * The value from the popped message.
+     */
+    partitionId: string;
+    /**
+     * Raise it when the step or job runs again under the same lease.
+     */
+    run?: number;
+    /**
+     * The name of the running step. A job without steps has none.
+     */
+    step?: string;
+    /**
+     * JSON values of at most 1 MiB each.
+     */
+    values: Array<unknown>;
+};
+
+export type EmittedItem = {
+    /**
+     * Pass it as after to continue behind this item.
+     */
+    cursor: string;
+    /**
+     * The value is missing, because it is encrypted. Only the command line gets such items, when it uses no server.
+     */
+    encrypted?: boolean;
+    /**
+     * Discard the earlier items of this step, because it runs again or a rewind has forgotten it.
+     */
+    retracted?: boolean;
+    /**
+     * Absent for a job without steps.
+     */
+    step?: string;
+    /**
+     * The further values of this step were dropped, because the job has 16 MiB of them.
+     */
+    truncated?: boolean;
+    /**
+     * Absent from a notice.
+     */
+    value?: unknown;
+};
+
+export type EmittedPage = {
+    /**
+     * Pass it as after in the next request.
+     */
+    cursor: string;
+    /**
+     * The job has ended or is unknown, and has no further items.
+     */
+    ended: boolean;
+    items: Array<EmittedItem>;
+    /**
+     * Further items are stored, so the next request need not wait.
+     */
+    more: boolean;
+    /**
+     * The state of the job when the page was read.
+     */
+    state: string;
+};
+
 export type EnqueueRequest = {
     /**
      * A caller that has the task's code sends false, and then only the given options apply.
@@ -2039,6 +2146,10 @@ export type JobDetails = {
      */
     failedAt?: string;
     /**
+     * Whether it has ever emitted a value.
+     */
+    hasEmitted?: boolean;
+    /**
      * Whether its journal has any entry, including a signal.
      */
     hasJournal?: boolean;
@@ -2419,6 +2530,21 @@ export type JobStepRequest = {
      * Only jobs that finished before this time, or if they have not finished, that were enqueued then.
      */
     to?: string;
+};
+
+export type JobUpdate = {
+    /**
+     * Only if the request has asked for it.
+     */
+    emitted?: EmittedPage;
+    /**
+     * The status, unless the request has had this version.
+     */
+    job?: Job;
+    /**
+     * Changes with the state, attempts and progress of the job. Pass it in the next request.
+     */
+    version: string;
 };
 
 export type JobWait = {
@@ -3596,6 +3722,10 @@ export type OpenJournalResponse = {
      * Whether the job has been canceled.
      */
     canceled?: boolean;
+    /**
+     * The steps that have emitted values and have not ended. When one runs again, its first batch retracts them.
+     */
+    emitted?: Array<string>;
     /**
      * The steps, waits, spawns and patches that have ended. It has no signals.
      */
@@ -10690,6 +10820,62 @@ export type RunDoctorResponses = {
 
 export type RunDoctorResponse = RunDoctorResponses[keyof RunDoctorResponses];
 
+export type EmitValuesData = {
+    /**
+     * The leased jobs and their values.
+     */
+    body: EmitRequest;
+    path?: never;
+    query?: never;
+    url: '/api/v1/emitted';
+};
+
+export type EmitValuesErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type EmitValuesError = EmitValuesErrors[keyof EmitValuesErrors];
+
+export type EmitValuesResponses = {
+    /**
+     * The result of each batch.
+     */
+    200: EmitResponse;
+};
+
+export type EmitValuesResponse = EmitValuesResponses[keyof EmitValuesResponses];
+
 export type EnqueueTaskJobsData = {
     /**
      * The jobs.
@@ -12109,6 +12295,77 @@ export type SignalJobResponses = {
 };
 
 export type SignalJobResponse = SignalJobResponses[keyof SignalJobResponses];
+
+export type GetJobUpdateData = {
+    body?: never;
+    path: {
+        /**
+         * The reference from the result of a push or timer.
+         */
+        reference: string;
+    };
+    query?: {
+        /**
+         * Selects one group. __QUEUE_MODE__ means consumers without a group.
+         */
+        consumerGroup?: string;
+        /**
+         * The value from the previous response. Without it, the request does not wait.
+         */
+        version?: string;
+        /**
+         * Also return the job's emitted values, and end the wait when there are new ones.
+         */
+        emitted?: boolean;
+        /**
+         * With emitted, the cursor of an item or a page. By default, the values begin with the first.
+         */
+        after?: string;
+        /**
+         * How long to wait for news.
+         */
+        waitMs?: number;
+    };
+    url: '/api/v1/jobs/{reference}/updates';
+};
+
+export type GetJobUpdateErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type GetJobUpdateError = GetJobUpdateErrors[keyof GetJobUpdateErrors];
+
+export type GetJobUpdateResponses = {
+    /**
+     * What is new.
+     */
+    200: JobUpdate;
+};
+
+export type GetJobUpdateResponse = GetJobUpdateResponses[keyof GetJobUpdateResponses];
 
 export type AwaitEntryData = {
     /**

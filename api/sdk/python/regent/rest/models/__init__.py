@@ -73,6 +73,12 @@ lazy from .disk_status import DiskStatus
 lazy from .doctor_finding import DoctorFinding
 lazy from .doctor_finding_severity import DoctorFindingSeverity
 lazy from .doctor_report import DoctorReport
+lazy from .emit_request import EmitRequest
+lazy from .emit_response import EmitResponse
+lazy from .emit_result import EmitResult
+lazy from .emitted_batch import EmittedBatch
+lazy from .emitted_item import EmittedItem
+lazy from .emitted_page import EmittedPage
 lazy from .enqueue_request import EnqueueRequest
 lazy from .enqueue_response import EnqueueResponse
 lazy from .enqueued_job import EnqueuedJob
@@ -121,6 +127,7 @@ lazy from .job_state import JobState
 lazy from .job_state_count import JobStateCount
 lazy from .job_step import JobStep
 lazy from .job_step_request import JobStepRequest
+lazy from .job_update import JobUpdate
 lazy from .job_wait import JobWait
 lazy from .journal_answer import JournalAnswer
 lazy from .journal_batch_request import JournalBatchRequest
@@ -513,6 +520,12 @@ __all__ = (
     "DoctorFinding",
     "DoctorFindingSeverity",
     "DoctorReport",
+    "EmitRequest",
+    "EmitResponse",
+    "EmitResult",
+    "EmittedBatch",
+    "EmittedItem",
+    "EmittedPage",
     "EnqueueRequest",
     "EnqueueResponse",
     "EnqueuedJob",
@@ -561,6 +574,7 @@ __all__ = (
     "JobStateCount",
     "JobStep",
     "JobStepRequest",
+    "JobUpdate",
     "JobWait",
     "JournalAnswer",
     "JournalBatchRequest",

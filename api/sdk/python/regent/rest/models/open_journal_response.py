@@ -1,7 +1,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, Self, TypeVar
+from typing import TYPE_CHECKING, Any, Self, TypeVar, cast
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -28,6 +28,8 @@ class OpenJournalResponse:
             first call. It is delivered earlier when they end.
         retrying (list[JournalEntry] | Unset): The calls that the job will repeat: steps that have had an error, and
             waits and spawns that have not ended.
+        emitted (list[str] | Unset): The steps that have emitted values and have not ended. When one runs again, its
+            first batch retracts them.
     """
 
     entries: list[JournalEntry]
@@ -36,6 +38,7 @@ class OpenJournalResponse:
     last_attempt: bool | Unset = UNSET
     postpone_ms: int | Unset = UNSET
     retrying: list[JournalEntry] | Unset = UNSET
+    emitted: list[str] | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -59,6 +62,10 @@ class OpenJournalResponse:
                 retrying_item = retrying_item_data.to_dict()
                 retrying.append(retrying_item)
 
+        emitted: list[str] | Unset = UNSET
+        if not isinstance(self.emitted, Unset):
+            emitted = self.emitted
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -75,6 +82,8 @@ class OpenJournalResponse:
             field_dict["postponeMs"] = postpone_ms
         if retrying is not UNSET:
             field_dict["retrying"] = retrying
+        if emitted is not UNSET:
+            field_dict["emitted"] = emitted
 
         return field_dict
 
@@ -107,6 +116,8 @@ class OpenJournalResponse:
 
                 retrying.append(retrying_item)
 
+        emitted = cast(list[str], d.pop("emitted", UNSET))
+
         open_journal_response = cls(
             entries=entries,
             journal_id=journal_id,
@@ -114,6 +125,7 @@ class OpenJournalResponse:
             last_attempt=last_attempt,
             postpone_ms=postpone_ms,
             retrying=retrying,
+            emitted=emitted,
         )
 
         open_journal_response.additional_properties = d
