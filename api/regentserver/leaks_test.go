@@ -124,7 +124,7 @@ func TestEncryptedPayloadsLeaveNoTrace(t *testing.T) {
 	t.Cleanup(web.Close)
 
 	// The spool is last, because it pauses the pushes.
-	for _, feature := range []func(*vault){useTasks, useSteps, useEvents, useKafka, useStreams, useOwnTransaction, useServerWithoutKey, useSpool} {
+	for _, feature := range []func(*vault){useTasks, useSteps, useEmit, useEvents, useKafka, useStreams, useOwnTransaction, useServerWithoutKey, useSpool} {
 		ctx, cancel := context.WithTimeout(t.Context(), patience)
 		feature(&vault{t, ctx, server, server.Client(), pool, log, web.URL, spool})
 		cancel()
@@ -269,6 +269,32 @@ func (v *vault) awaitStatus(reference, text string) {
 	v.Helper()
 	for !strings.Contains(v.call("GET", "/api/v1/jobs/"+reference, ""), text) {
 		time.Sleep(20 * time.Millisecond)
+	}
+}
+
+// useEmit emits the secret with and without steps, in a run that fails and in one that succeeds, and reads it.
+func useEmit(v *vault) {
+	emit := func(ctx context.Context, m regent.Message[string]) (int, error) {
+		if err := regent.Emit(ctx, m.Value); err != nil || m.Attempt > 1 {
+			return 0, err
+		}
+		return 0, errors.New("the first run fails")
+	}
+	plain := regent.NewTaskWithOutput("answer", regent.TaskOptions[string]{Backoff: time.Millisecond}, emit)
+	withSteps := regent.NewTaskWithOutput("agent", regent.TaskOptions[string]{Steps: true, Backoff: time.Millisecond},
+		func(ctx context.Context, m regent.Message[string]) (int, error) {
+			return regent.Step(ctx, "answer", func(ctx context.Context) (int, error) { return emit(ctx, m) })
+		})
+	v.encrypt("answer", "agent")
+	defer v.work(plain, withSteps)()
+	for _, task := range []*regent.Task[string, int]{plain, withSteps} {
+		job, err := task.Enqueue(v.ctx, v.client, secret)
+		require.NoError(v, err)
+		var last regent.EmittedItem
+		for last, err = range job.Emitted(v.ctx, "") {
+			require.NoError(v, err)
+		}
+		require.Equal(v, strconv.Quote(secret), string(last.Value))
 	}
 }
 

@@ -21,6 +21,7 @@ import (
 
 // TestModelOfSteps runs drawn programs with a failure, a cancellation, a redrive or a worker's stop before and inside each
 // call. The effects must be those of some run without replays. A dead letter is then repaired and rewound, and must run afresh.
+// Each reader of the job must show the values that the last run of each step has emitted.
 //
 //test:slow
 func TestModelOfSteps(t *testing.T) { runDrawnPrograms(t, 1, "Go", "TypeScript") }
@@ -131,10 +132,16 @@ type drawnJob struct {
 
 	ledgerMu sync.Mutex
 	ledger   []string // the steps and children that have succeeded
+	// emitted has the values of the latest run of each step that no rewind has forgotten.
+	emitted map[string][]string
+
+	// steadyReader reads whenever the test looks at the job, and eventReader only at the event and at the end.
+	steadyReader, eventReader *emittedReader
 }
 
 func startDrawn(c *stepCase, program statement, event, point string, stopping <-chan struct{}) *drawnJob {
-	j := &drawnJob{scriptedJob: c.newJob("hooked"), program: program, event: event, point: point, stopping: stopping}
+	j := &drawnJob{scriptedJob: c.newJob("hooked"), program: program, event: event, point: point, stopping: stopping, emitted: map[string][]string{}}
+	j.steadyReader, j.eventReader = j.newReader(), j.newReader()
 	j.replace(append(j.calls(program), j.at("before end"), value(nil))...)
 	j.cancelHook(do("hook", j.checkHook))
 	j.enqueue()
@@ -149,6 +156,7 @@ func (j *drawnJob) at(point string) op {
 		if j.isRepaired.Load() || j.hasHappened.Swap(true) {
 			return nil
 		}
+		j.eventReader.read()
 		switch j.event {
 		case "failure":
 			return []op{fail("it has failed once")}
@@ -176,6 +184,40 @@ func (j *drawnJob) effect(s statement) op {
 	})
 }
 
+// emitting emits values that name the run of a step. Its second run emits none.
+func (j *drawnJob) emitting(s statement) op {
+	return ask("emit "+s.name, func(run int) (calls []op) {
+		j.ledgerMu.Lock()
+		defer j.ledgerMu.Unlock()
+		delete(j.emitted, s.name)
+		for i := range (run + 1) % 3 {
+			j.emitted[s.name] = append(j.emitted[s.name], fmt.Sprint(10*run+i))
+			calls = append(calls, emit(10*run+i))
+		}
+		return calls
+	})
+}
+
+// requireEmitted checks the readers of a job that has ended.
+func (j *drawnJob) requireEmitted() {
+	j.ledgerMu.Lock()
+	defer j.ledgerMu.Unlock()
+	for name, reader := range map[string]*emittedReader{"steady": j.steadyReader, "event": j.eventReader, "new": j.newReader()} {
+		shown := map[string][]string{}
+		for _, item := range reader.shown() {
+			step, value, _ := strings.Cut(item, ":")
+			shown[step] = append(shown[step], value)
+		}
+		require.Equal(j.c, j.emitted, shown, "the %s reader", name)
+	}
+}
+
+func (j *drawnJob) forgetEmitted() {
+	j.ledgerMu.Lock()
+	defer j.ledgerMu.Unlock()
+	clear(j.emitted)
+}
+
 func (j *drawnJob) callsOf(statements []statement) []op {
 	return append(slices.Concat(mapped(statements, j.calls)...), value(nil))
 }
@@ -190,9 +232,9 @@ func (j *drawnJob) calls(s statement) []op {
 	case "together":
 		return []op{together(mapped(s.body, func(branch statement) op { return series("branch "+branch.String(), j.calls(branch)...) })...)}
 	case "step":
-		return []op{before, {Do: "step", Name: s.name, RetryLimit: s.retryLimit, Calls: []op{inside, j.effect(s)}}}
+		return []op{before, {Do: "step", Name: s.name, RetryLimit: s.retryLimit, Calls: []op{j.emitting(s), inside, j.effect(s)}}}
 	case "transaction":
-		return []op{before, {Do: "transaction", Name: s.name, RetryLimit: s.retryLimit, Calls: []op{write(s.name), inside, j.effect(s)}}}
+		return []op{before, {Do: "transaction", Name: s.name, RetryLimit: s.retryLimit, Calls: []op{write(s.name), j.emitting(s), inside, j.effect(s)}}}
 	case "child":
 		return []op{before, spawn("plain", s.name, j.c.newJob("plain", j.effect(s)).name), resultOf(s.name)}
 	case "patch":
@@ -207,6 +249,7 @@ func (j *drawnJob) calls(s statement) []op {
 
 // hasEnded also sends the signal for which the job waits.
 func (j *drawnJob) hasEnded() bool {
+	j.steadyReader.read()
 	job := j.explained()
 	if job.Details != nil && job.Details.Awaiting != nil {
 		name := job.Details.Awaiting.Name
@@ -275,11 +318,14 @@ func (j *drawnJob) check() {
 	}
 	earlier := j.effectsSoFar()
 	j.requirePlainRun(job, earlier)
+	j.requireEmitted()
 	if job.State == "dead_letter" {
 		j.isRepaired.Store(true)
+		j.forgetEmitted()
 		j.rewind("n1")
 		job = j.end()
 		j.requirePlainRun(job, j.effectsSoFar()[len(earlier):])
+		j.requireEmitted()
 	}
 	require.NotContains(j.c, j.valuesOf("patch"), false, "the job has run no earlier version")
 	written := slices.DeleteFunc(j.effectsSoFar(), func(name string) bool { return !j.isTransaction(name) })

@@ -69,7 +69,7 @@ func runStepScenarios(t *testing.T, workers []language, selects selection) {
 			var cases errgroup.Group // they wait for most of their time, so t.Parallel would allow too few at once
 			cases.SetLimit(12)
 			for _, scenario := range slices.Concat(hookScenarios, childScenarios, stepScenarios, stepErrorScenarios, stepTransactionScenarios, signalScenarios,
-				redriveScenarios, patchScenarios, stepFeatureScenarios, sharedCallScenarios, misuseScenarios()) {
+				redriveScenarios, patchScenarios, emitScenarios, stepFeatureScenarios, sharedCallScenarios, misuseScenarios()) {
 				if !selects(scenario.name, l) {
 					continue
 				}
@@ -92,6 +92,8 @@ type stepEnvironment struct {
 	jobs       atomic.Int32
 	// interceptors has the function of scriptedJob.intercept for the place of each job that has one.
 	interceptors sync.Map
+	// emitInterceptors has those of scriptedJob.interceptEmitted.
+	emitInterceptors sync.Map
 	// requests counts those for the cancellation of each jobPlace, and those for the children of each spawn's name.
 	requests counter
 }
@@ -158,6 +160,13 @@ func (env *stepEnvironment) proxy(server http.Handler) http.Handler {
 			}
 		case strings.HasSuffix(r.URL.Path, "/children"):
 			env.requests.of(r.URL.Query().Get("name")).Add(1)
+		case r.URL.Path == "/api/v1/emitted":
+			for _, place := range peek[struct{ Batches []jobPlace }](r).Batches {
+				if intercept, ok := env.emitInterceptors.Load(place); ok {
+					intercept.(interceptor)(server, w, r)
+					return
+				}
+			}
 		case strings.HasPrefix(r.URL.Path, "/api/v1/journal/"):
 			places := placesOf(r)
 			for _, place := range places {

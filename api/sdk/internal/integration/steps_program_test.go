@@ -16,6 +16,7 @@ import (
 
 	"regent.local/regent/api/sdk/go"
 	"regent.local/regent/api/sdk/go/rest"
+	"regent.local/regent/api/wire"
 )
 
 // This file is an application whose jobs run scripts. A payload is the name of a job. Each run asks the test for the job's
@@ -48,7 +49,7 @@ type op struct {
 	// It is also the old branch of a patch.
 	Handler []op `json:"handler,omitempty"`
 	Rethrow bool `json:"rethrow,omitempty"`
-	// Ms is a duration, a timeout or the delay of an item.
+	// Ms is a duration, a timeout, the delay of an item or the size of an emitted text.
 	Ms        int    `json:"ms,omitempty"`
 	Task      string `json:"task,omitempty"`
 	ID        string `json:"id,omitempty"`
@@ -239,6 +240,31 @@ func (r scriptRun) execute(ctx context.Context, c op) (any, error) {
 		return nil, regent.Sleep(ctx, c.Name, time.Until(time.UnixMilli(int64(c.Ms))))
 	case "signal":
 		return regent.WaitForSignal[any](ctx, c.Name, millis(c.Ms))
+	}
+	return r.executeForValues(ctx, c)
+}
+
+func (r scriptRun) executeForValues(ctx context.Context, c op) (any, error) {
+	switch c.Do {
+	case "emit":
+		return nil, regent.Emit(ctx, c.Value)
+	case "emitMany":
+		for i := range int(c.Value.(float64)) {
+			text := fmt.Sprint(i)
+			if err := regent.Emit(ctx, text+strings.Repeat(" ", max(c.Ms-len(text), 0))); err != nil {
+				return nil, err
+			}
+		}
+		return nil, nil
+	case "emitted":
+		items := []string{}
+		for item, err := range must(r.tasks[c.Task].Job(r.c, c.Reference)).Emitted(ctx, c.ID) {
+			if err != nil {
+				return nil, err
+			}
+			items = append(items, item.Cursor+" "+describeItem(wire.EmittedItem{Step: item.Step, Value: item.Value, Retracted: item.Retracted, Truncated: item.Truncated}))
+		}
+		return items, nil
 	}
 	return r.executeForJobs(ctx, c)
 }

@@ -42,6 +42,8 @@ from ._tasks._job import AsyncJobHandle, JobFailed, JobHandle, JobStatus, NoOutp
 from ._core._journal_errors import ChildFailed, ChildTimeout, SignalTimeout, StepFailed, Suspended
 from ._operations._journal import JournalEntry
 from ._tasks._children import AsyncChild, AsyncChildren, Child, ChildOutcome, Children
+from ._operations._emitted import EmittedItem
+from ._tasks._emit import emit
 from ._tasks._journal_patch import apatched, patched
 from ._tasks._journal_step import astep, step, step_key
 from ._tasks._journal_wait import asleep, await_for_signal, sleep, wait_for_signal
@@ -75,7 +77,7 @@ __all__ = [
     "Cancellation", "Jobs", "AsyncJobs", "ListedJob", "AsyncListedJob", "JobCounts", "JobChanges", "JobPage",
     "step", "astep", "step_key", "sleep", "asleep", "wait_for_signal", "await_for_signal", "Suspended", "StepFailed",
     "SignalTimeout", "ChildFailed", "ChildTimeout", "Child", "Children", "AsyncChild", "AsyncChildren", "ChildOutcome",
-    "JournalEntry", "patched", "apatched",
+    "JournalEntry", "patched", "apatched", "emit", "EmittedItem",
 ]
 
 
@@ -354,8 +356,9 @@ class Regent:
     await_for_signal = _exchange.static(await_for_signal)
     patched = staticmethod(patched)
     apatched = staticmethod(apatched)
+    emit = staticmethod(emit)
 
-    commit = _exchange.blocking(_transaction.commit)
+    commit = _transaction.commit
     set_output = _exchange.blocking(_output.set_output)
     job_status = _exchange.blocking(_jobs.status)
     cancel_job = _exchange.blocking(_jobs.cancel)

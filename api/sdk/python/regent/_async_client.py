@@ -19,6 +19,7 @@ from ._registry import AsyncWorker, add_all
 from ._sql._within import AsyncDatabaseTransaction
 from ._stream_loop import AsyncStream
 from ._tasks._decorators import AsyncArgumentTaskDecorator, AsyncTaskDecorator
+from ._tasks._emit import emit
 from ._tasks._filter import JobFilter
 from ._tasks._job import AsyncJobHandle
 from ._tasks._journal_patch import apatched, patched
@@ -276,8 +277,9 @@ class AsyncRegent:
     await_for_signal = _exchange.static(await_for_signal)
     patched = staticmethod(patched)
     apatched = staticmethod(apatched)
+    emit = staticmethod(emit)
 
-    commit = _exchange.awaitable(_transaction.commit)
+    commit = _transaction.commit_async
     set_output = _exchange.awaitable(_output.set_output)
     job_status = _exchange.awaitable(_jobs.status)
     cancel_job = _exchange.awaitable(_jobs.cancel)

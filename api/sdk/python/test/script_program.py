@@ -58,6 +58,11 @@ def kind_of(error: BaseException) -> str:
     return str(error.status) if isinstance(error, RegentError) else "error"
 
 
+def describe_item(item: regent.EmittedItem) -> str:
+    notice = "retracted" if item.retracted else "truncated" if item.truncated else None
+    return f"{item.cursor} {item.step or ''}:{notice or json.dumps(item.value)}"
+
+
 @dataclass
 class Run:
     client: Any
@@ -170,6 +175,14 @@ class Run:
             case "send":
                 job = self.tasks[call["task"]].job(call["reference"])
                 return await done(job.send_signal(name, value, within=self.connection))
+            case "emit":
+                regent.emit(value)
+            case "emitMany":
+                for number in range(call["value"]):
+                    regent.emit(str(number).ljust(call.get("ms", 0)))
+            case "emitted":
+                items = self.tasks[call["task"]].job(call["reference"]).emitted(after=call.get("id"))
+                return [describe_item(item) for item in ([item async for item in items] if self.is_async else items)]
             case "redrive":
                 await done(self.tasks[call["task"]].job(call["reference"]).redrive(from_step=value))
             case "journal":

@@ -1,8 +1,9 @@
 // The application of steps_program_test.go.
+/// <reference lib="esnext.array" />
 import type { Pool, PoolClient } from 'pg';
 import {
   ChildFailed, ChildTimeout, DeadLetter, Postpone, Regent, RegentError, SignalTimeout, StepFailed,
-  type Cancellation, type Failure, type HandlerMiddleware, type Priority, type PushMiddleware, type StepMessage, type Task, type TaskChild, type TaskChildren,
+  type Cancellation, type EmittedItem, type Failure, type HandlerMiddleware, type Priority, type PushMiddleware, type StepMessage, type Task, type TaskChild, type TaskChildren,
   type TaskSpawner,
 } from '../src/index.js';
 import { say, type Program } from './programs.js';
@@ -56,6 +57,10 @@ function kindOf(error: unknown): string {
   return kind?.name ?? (error instanceof RegentError ? String(error.status) : 'error');
 }
 
+function describeItem({ cursor, step = '', value, retracted, truncated }: EmittedItem): string {
+  return `${cursor} ${step}:${retracted ? 'retracted' : truncated ? 'truncated' : JSON.stringify(value)}`;
+}
+
 async function perform(run: Run, calls: Call[] = []): Promise<unknown> {
   let value: unknown;
   for (const call of calls) {
@@ -98,6 +103,9 @@ async function execute(run: Run, call: Call): Promise<unknown> {
     case 'sleepUntil': return message.sleep(name, new Date(ms!));
     case 'signal': return message.waitForSignal(name, { timeoutMs: ms });
     case 'send': return (await tasks[task].job(reference).sendSignal(name, value, { within: run.tx })).duplicate;
+    case 'emit': return message.emit(value ?? null);
+    case 'emitMany': return Array.from({ length: value as number }).forEach((_, i) => message.emit(String(i).padEnd(ms ?? 0)));
+    case 'emitted': return Array.fromAsync(tasks[task].job(reference).emitted({ after: call.id }), describeItem);
     case 'redrive': return void (await tasks[task].job(reference).redrive({ fromStep: value as string | undefined }));
     case 'journal': return (await tasks[task].job(reference).journal()).map((entry) => `${entry.kind} ${entry.name} ${entry.state}`);
     default: return executeForChildren(run, call);

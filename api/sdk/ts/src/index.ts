@@ -39,7 +39,7 @@ export { ChildFailed, ChildTimeout, SignalTimeout, StepFailed, Suspended } from 
 export type { TransactionOf, TransactionSource } from './sql/transactions.js';
 export type { JobHandler, TaskHandler } from './tasks/calls.js';
 export type { Failure } from './worker/task-failure.js';
-export { JobFailed, NoOutput, WaitTimeout, type ChildOutcome, type JobStatus, type TaskJob, type WaitOptions, type WatchedStatus } from './tasks/job.js';
+export { JobFailed, NoOutput, WaitTimeout, type ChildOutcome, type EmittedOptions, type JobStatus, type TaskJob, type WaitOptions, type WatchedStatus } from './tasks/job.js';
 export type { ListedState, ListedTaskJob } from './tasks/listed-job.js';
 export type { FindOptions, JobChanges, JobFilter, JobStateCounts, PageOptions, TaskJobPage, TaskJobs } from './tasks/query.js';
 export type { TaskMessage } from './tasks/message.js';

@@ -100,6 +100,8 @@ _SIGNAL = "SELECT queen.signal_job_v1(CAST($1 AS text), CAST($2 AS text), CAST($
 
 _JOURNAL = "SELECT queen.get_journal_v1(CAST($1 AS text), CAST($2 AS text))::text"
 
+_EMITTED = "SELECT queen.read_emitted_v1(CAST($1 AS text), CAST($2 AS text))::text"
+
 _CHILDREN = "SELECT queen.list_children_v1(CAST($1 AS text), CAST($2 AS text), CAST($3 AS text))::text"
 
 _REDRIVE = """
@@ -289,6 +291,10 @@ def signal(reference: str, name: str, value: str) -> Operation[bool]:
 
 def journal_page(reference: str, after: str | None) -> Operation[Any]:
     return _run(_JOURNAL, reference, after)
+
+
+def emitted_page(reference: str, after: str | None) -> Operation[Any]:
+    return _run(_EMITTED, reference, after)
 
 
 def children_page(reference: str, name: str, after: str | None) -> Operation[Any]:

@@ -12,6 +12,7 @@ from .._core._items import timer_headers
 from .._core._middleware import Middleware, PushMiddleware
 from .._core._reference import require_reference
 from .._core._types import Item, Message, Priority
+from .._operations._emitted import flush_emitted, flush_emitted_async
 from .._operations._jobs import check_force
 from .._operations._output import output_members, reserve_output
 from .._operations._timers import deliver_at
@@ -76,12 +77,7 @@ def _cancel_job(
     return _statements.job("cancel_job_v2", require_reference(reference), group, check_force(force))
 
 
-def _ack(self: _Within, message: Message) -> Operation[None]:
-    """Complete a message and those before it in its batch, so that the transaction takes effect exactly once.
-
-    If the lease is lost or the message is already completed, the driver raises SQLSTATE QN409 and the transaction
-    cannot commit.
-    """
+def _ack(message: Message) -> Operation[None]:
     check_own_ack(message.info)
     if message.info.lease_id != CAPTURED_LEASE:
         yield from _statements.ack(message, reserve_output(message.info))
@@ -122,8 +118,16 @@ class DatabaseTransaction(_Within):
     cancel = _blocking(_cancel)
     job_status = _blocking(_job_status)
     cancel_job = _blocking(_cancel_job)
-    ack = _blocking(_ack)
     set_output = _blocking(_set_output)
+
+    def ack(self, message: Message) -> None:
+        """Complete a message and those before it in its batch, so that the transaction takes effect exactly once.
+
+        If the lease is lost or the message is already completed, the driver raises SQLSTATE QN409 and the transaction
+        cannot commit.
+        """
+        flush_emitted(message.info)
+        drive(_ack(message), self._execute)
 
 
 class AsyncDatabaseTransaction(_Within):
@@ -137,8 +141,11 @@ class AsyncDatabaseTransaction(_Within):
     cancel = _awaitable(_cancel)
     job_status = _awaitable(_job_status)
     cancel_job = _awaitable(_cancel_job)
-    ack = _awaitable(_ack)
     set_output = _awaitable(_set_output)
+
+    async def ack(self, message: Message) -> None:
+        await flush_emitted_async(message.info)
+        await drive_async(_ack(message), self._execute)
 
 
 def within(handle: object, *, push_middleware: Sequence[PushMiddleware] = ()) -> DatabaseTransaction:

@@ -1,5 +1,6 @@
 """Turns the function of a task into a handler that leaves what it returns for the job's completion."""
 
+import functools
 import inspect
 import math
 from collections.abc import Awaitable, Callable
@@ -11,6 +12,7 @@ from .._core._types import Handler, Message
 from .._operations._output import result_of
 from .._worker._output import warn_of_loss
 from .._worker._task_failure import current_rollout
+from ._emit import call_emitting
 from ._function import TaskFunction
 from ._task import BaseTask
 
@@ -20,7 +22,7 @@ _MAX_OUTPUT = 65536
 def task_handler(task: BaseTask[Any, Any]) -> Handler:
     """Return a handler of the same kind as the task's function."""
     function, original, rollout = task._function, task._original, task._settings.rollout
-    call = task._call if task._settings.steps else function.call
+    call = task._call if task._settings.steps else functools.partial(call_emitting, function.call)
     may_have_value = function._signature.return_annotation not in (None, "None")
 
     def keep(message: Message, value: object) -> None:

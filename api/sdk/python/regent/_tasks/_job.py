@@ -3,8 +3,9 @@
 import asyncio
 import logging
 import math
+import operator
 import time
-from collections.abc import AsyncIterator, Callable, Generator, Iterator, Mapping
+from collections.abc import AsyncIterator, Callable, Iterator, Mapping
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Any, Generic, Literal, Protocol, TypeVar, cast
@@ -14,12 +15,13 @@ import httpx
 from .._core import _http
 from .._core._event_loops import running_loop
 from .._core._exchange import Caller, Exchange, Resource, drive, drive_async, run, run_async
-from .._core._numbers import check_numbers
 from .._core._types import RegentError
 from .._django_support import _django_slots
 from .._operations import _jobs, _journal
+from .._operations._emitted import EmittedItem, item_of
 from .._operations._journal import JournalEntry
 from .._sql import _first_use, _statements
+from .._worker._current_job import running_job
 from .._worker._slots import Loan, current_loan
 from .._worker._worker import is_interrupted, raise_if_interrupted
 from ..rest.models.job import Job
@@ -28,9 +30,10 @@ from ..rest.types import Unset
 from ._blocking_wait import BlockingWait
 from ._children import ChildOutcome, outcome_of
 from ._enqueue import Enqueued, NewJob
+from ._follower import ENDINGS, LONGEST_WAIT, Follower, Update
 from ._function import MISMATCH, TaskFunction
+from ._journal_link import is_undecryptable
 from ._options import TaskSettings
-from ._watch import Watch
 
 R = TypeVar("R", covariant=True)
 
@@ -47,7 +50,7 @@ State = Literal[
     "unknown",
 ]
 
-_FIRST_POLL, _MAX_POLL = 0.02, 1
+_INTERRUPTIBLE_WAIT = 1  # for a request whose caller must notice a timeout or a stop
 _CANCELING = (
     "regent: job was not enqueued: the job with its id has been canceled; give it another id or a time (task=%r)"
 )
@@ -144,6 +147,9 @@ class _Handle(Generic[R]):
 
     def _call(self, operation: Callable[..., Exchange[Job]], **options: bool) -> Exchange[JobStatus[R]]:
         job = yield from operation(self._task.client, self.reference, group=self._task._settings.group, **options)
+        return self._status_of(job)
+
+    def _status_of(self, job: Job) -> JobStatus[R]:
         if job.state != "unknown":
             self._unseen_for = 0
         output, progress = self._decode(*(None if isinstance(v, Unset) else v for v in (job.output, job.progress)))
@@ -188,40 +194,54 @@ class _Handle(Generic[R]):
         poller._tries = 1
         return poller
 
-    def _wait(self, timeout: float | None) -> Generator[float, Any, R]:
-        """Yield the delay before each poll, and receive its status or its error."""
-        check_numbers(timeout=timeout, unlimited=True)
-        began, delay, subject = time.monotonic(), 0.0, f"the job of task {self._task.name!r}"
-        end = math.inf if timeout is None else began + timeout
-        while True:
-            try:
-                status: JobStatus[R] = yield delay
-            except (RegentError, httpx.TransportError) as error:
-                if not _http.transient(error):
-                    raise
-                latest = f"its status cannot be read: {error}"
-            else:
-                if status.state == "completed" and status.output_error:
-                    raise NoOutput(f"{subject} has completed, but its result cannot be stored: {status.output_error}")
-                if status.state == "completed" and not status.output_pending:
-                    return self._result(status.output)
-                latest = self._describe(status)
-                expected = status.state == "unknown" and time.monotonic() < began + self._unseen_for
-                if status.state in ("dead_letter", "canceled", "unknown") and not expected:
-                    raise JobFailed(f"{subject} has failed: {latest}", status)
-            if (left := end - time.monotonic()) <= 0:
-                raise TimeoutError(f"{subject} has not finished after {timeout:g} s: {latest}")
-            delay = min(max(1.5 * delay, _FIRST_POLL), _MAX_POLL, left)
+    def _update(self, follower: Follower, longest: float) -> Exchange[Update]:
+        return follower.ask_server(self.reference, self._task._settings.group, longest)
 
-    def _look(self, watch: Watch) -> Exchange[JobStatus[R] | None]:
-        """Return the status if it has changed and can be read."""
+    def _follow(self, follower: Follower, longest: float = LONGEST_WAIT) -> Exchange[Update | None]:
+        """Make one request that waits for news. Return None during an outage."""
         try:
-            status = yield from self._call(_jobs.status)
+            update = yield from self._update(follower, longest)
         except (RegentError, httpx.TransportError) as error:
-            if not _http.transient(error):
+            if not _http.transient(error) or is_undecryptable(error):
                 raise
+            follower.note_outage(error)
             return None
-        return status if watch.is_news(status.state, status.attempts, status.progress, status.output_pending) else None
+        follower.accept(update)
+        return update
+
+    def _latest(self, follower: Follower) -> JobStatus[R]:
+        assert follower.job
+        return self._status_of(follower.job)
+
+    def _outcome(self, follower: Follower) -> R:
+        """Return or raise what wait does for a job that has ended."""
+        status, subject = self._latest(follower), f"the job of task {self._task.name!r}"
+        if status.state != "completed":
+            raise JobFailed(f"{subject} has failed: {self._describe(status)}", status)
+        if status.output_error:
+            raise NoOutput(f"{subject} has completed, but its result cannot be stored: {status.output_error}")
+        return self._result(status.output)
+
+    def _next_delay(self, follower: Follower) -> float:
+        """Return the time until the next request, or raise TimeoutError."""
+        if not follower.is_late():
+            return follower.next_delay()
+        outage, seconds = follower.outage, follower.timeout or 0
+        latest = f"its status cannot be read: {outage}" if outage else self._describe(self._latest(follower))
+        raise TimeoutError(f"the job of task {self._task.name!r} has not finished after {seconds:g} s: {latest}")
+
+    def _news(self, follower: Follower, seen: JobStatus[R] | None) -> JobStatus[R] | None:
+        """Return the latest status if watch must yield it after seen."""
+        if follower.outage or follower.is_unseen() or (status := self._latest(follower)).output_pending:
+            return None
+        watched = operator.attrgetter("state", "attempts", "progress")
+        return None if seen and watched(seen) == watched(status) else status
+
+    def _is_last_page(self, follower: Follower, page: dict[str, Any]) -> bool:
+        """Report whether emitted ends, or raise JobFailed for a job that is unknown."""
+        if follower.state == "unknown" and follower.has_ended():
+            self._outcome(follower)
+        return bool(page.get("ended")) and page["state"] != "unknown"
 
     def _describe(self, status: JobStatus[R]) -> str:
         text = f"its state is {status.state}"
@@ -306,27 +326,25 @@ class JobHandle(_Handle[R]):
             timeout = 0
         loan: Loan | None = None
         may_wait, blocking = False, BlockingWait(self._task.name)
-        is_cleanup = is_interrupted()
-
-        def poll(delay: float) -> JobStatus[R]:
-            nonlocal loan, may_wait
-            if delay and not is_cleanup:
-                raise_if_interrupted()
-            if delay and not loan and (loan := current_loan.get()):
-                # A handler that keeps its connection may hold locks that the others wait for, so it resumes at once. So
-                # does one that blocks an event loop, whose other handlers could not give back their slots.
-                may_wait = not running_loop() and _django_slots.give_up_connections()
-                if not may_wait:
-                    _django_slots.replace_connection(loan)
-                loan.begin_wait(running_loop())
-            time.sleep(delay)
-            status = self._poll(lent=may_wait)
-            if delay:
-                blocking.check(status.state, status.worker)
-            return status
-
+        is_cleanup, follower = is_interrupted(), Follower(timeout, self._unseen_for)
+        longest = _INTERRUPTIBLE_WAIT if running_job.get(None) or running_loop() else LONGEST_WAIT
         try:
-            return drive(self._wait(timeout), poll)
+            self._poll(follower, longest, lent=False)
+            while not follower.has_ended():
+                delay = self._next_delay(follower)
+                if not is_cleanup:
+                    raise_if_interrupted()
+                if not loan and (loan := current_loan.get()):
+                    # A handler that keeps its connection may hold locks that the others wait for, so it resumes at
+                    # once. So does one that blocks an event loop, whose other handlers could not give back their slots.
+                    may_wait = not running_loop() and _django_slots.give_up_connections()
+                    if not may_wait:
+                        _django_slots.replace_connection(loan)
+                    loan.begin_wait(running_loop())
+                time.sleep(delay)
+                if self._poll(follower, longest, lent=may_wait) and follower.job:
+                    blocking.check(follower.job.state.value, follower.job.worker)
+            return self._outcome(follower)
         finally:
             if loan:
                 loan.end_wait(lambda: not may_wait or is_interrupted())
@@ -335,24 +353,47 @@ class JobHandle(_Handle[R]):
     def watch(self, timeout: float | None = None) -> Iterator[JobStatus[R]]:
         """Yield the status now, and then whenever its state, attempts or progress change, until the job has ended.
 
-        It asks at least once a second, so it can miss a short state. The last status is completed, dead_letter,
-        canceled or unknown. After timeout seconds it raises TimeoutError.
+        It can miss a short state. The last status is completed, dead_letter, canceled or unknown. After timeout seconds
+        it raises TimeoutError.
         """
-        watch = Watch(self._task.name, timeout, self._unseen_for)
+        follower, seen = Follower(timeout, self._unseen_for), None
         while True:
-            if status := run(self._poller(), self._look(watch)):
-                yield status
-            if watch.is_over:
-                return
-            if (capture := capture_of(self._task.client)) and watch.end:
+            run(self._poller(), self._follow(follower))
+            if status := self._news(follower, seen):
+                yield (seen := status)
+                if status.state in ENDINGS:
+                    return
+            if (capture := capture_of(self._task.client)) and follower.end:
                 capture.finish(self.reference)
-                watch.end = 0
+                follower.end = 0
             else:
-                time.sleep(watch.next_delay())
+                time.sleep(self._next_delay(follower))
 
-    def _poll(self, lent: bool) -> JobStatus[R]:
-        """Read the status for wait. lent means that the caller has given up its slot and its connections."""
-        return run(self._poller(), self._call(_jobs.status))
+    def emitted(self, *, after: str | None = None, timeout: float | None = None) -> Iterator[EmittedItem]:
+        """Yield the values that the job emits as they arrive, from the first or behind the item whose cursor is after.
+
+        It can begin before the job does, continues during an outage, and ends when the job has ended and all values are
+        read. status then tells how it has ended.
+
+        Raises:
+            JobFailed: The job is unknown.
+            TimeoutError: It has not ended after timeout seconds. With 0, the items that are stored are yielded first.
+        """
+        if capture := capture_of(self._task.client):
+            capture.finish(self.reference)
+            timeout = 0
+        follower = Follower(timeout, self._unseen_for, wants_values=True, after=after)
+        while True:
+            update = run(self._poller(), self._follow(follower))
+            page = (update and update.page) or {}
+            yield from map(item_of, page.get("items", ()))
+            if self._is_last_page(follower, page):
+                return
+            time.sleep(self._next_delay(follower))
+
+    def _poll(self, follower: Follower, longest: float, lent: bool) -> Update | None:
+        """Make a request for wait. lent means that the caller has given up its slot and its connections."""
+        return run(self._poller(), self._follow(follower, longest))
 
 
 class AsyncJobHandle(_Handle[R]):
@@ -386,36 +427,51 @@ class AsyncJobHandle(_Handle[R]):
         return self._outcomes(await run_async(self._task.client, read))
 
     async def watch(self, timeout: float | None = None) -> AsyncIterator[JobStatus[R]]:
-        watch = Watch(self._task.name, timeout, self._unseen_for)
+        follower, seen = Follower(timeout, self._unseen_for), None
         while True:
-            if status := await run_async(self._poller(), self._look(watch)):
-                yield status
-            if watch.is_over:
-                return
-            if (capture := capture_of(self._task.client)) and watch.end:
+            await run_async(self._poller(), self._follow(follower))
+            if status := self._news(follower, seen):
+                yield (seen := status)
+                if status.state in ENDINGS:
+                    return
+            if (capture := capture_of(self._task.client)) and follower.end:
                 await capture.finish_async(self.reference)
-                watch.end = 0
+                follower.end = 0
             else:
-                await asyncio.sleep(watch.next_delay())
+                await asyncio.sleep(self._next_delay(follower))
+
+    async def emitted(self, *, after: str | None = None, timeout: float | None = None) -> AsyncIterator[EmittedItem]:
+        if capture := capture_of(self._task.client):
+            await capture.finish_async(self.reference)
+            timeout = 0
+        follower = Follower(timeout, self._unseen_for, wants_values=True, after=after)
+        while True:
+            update = await run_async(self._poller(), self._follow(follower))
+            page = (update and update.page) or {}
+            for item in page.get("items", ()):
+                yield item_of(item)
+            if self._is_last_page(follower, page):
+                return
+            await asyncio.sleep(self._next_delay(follower))
 
     async def wait(self, timeout: float | None = None) -> R:
         if capture := capture_of(self._task.client):
             await capture.finish_async(self.reference)
             timeout = 0
         loan: Loan | None = None
-        is_cleanup = is_interrupted()
-
-        async def poll(delay: float) -> JobStatus[R]:
-            nonlocal loan
-            if delay and not is_cleanup:
-                raise_if_interrupted()  # a plain function may run this in an event loop of its own
-            if delay and not loan and (loan := current_loan.get()):
-                loan.begin_wait()
-            await asyncio.sleep(delay)
-            return await run_async(self._poller(), self._call(_jobs.status))
-
+        is_cleanup, follower = is_interrupted(), Follower(timeout, self._unseen_for)
+        longest = _INTERRUPTIBLE_WAIT if running_job.get(None) else LONGEST_WAIT
         try:
-            return await drive_async(self._wait(timeout), poll)
+            await run_async(self._poller(), self._follow(follower, longest))
+            while not follower.has_ended():
+                delay = self._next_delay(follower)
+                if not is_cleanup:
+                    raise_if_interrupted()  # a plain function may run this in an event loop of its own
+                if not loan and (loan := current_loan.get()):
+                    loan.begin_wait()
+                await asyncio.sleep(delay)
+                await run_async(self._poller(), self._follow(follower, longest))
+            return self._outcome(follower)
         finally:
             if loan:
                 task = asyncio.current_task()

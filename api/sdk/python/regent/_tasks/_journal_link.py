@@ -4,13 +4,15 @@ import abc
 import asyncio
 import itertools
 import json
+import time
+from collections.abc import Awaitable, Generator
 from concurrent.futures import Future
 from typing import Any
 
 import httpx
 
 from .._core import _http
-from .._core._exchange import Exchange, Request
+from .._core._exchange import Exchange, Request, drive, drive_async
 from .._core._items import Encoded
 from .._core._types import Message, RegentError
 from .._worker._base import WorkerBase
@@ -20,12 +22,24 @@ from . import _definition
 from ._enqueue import NewJob
 from ._journal_calls import as_call
 
+type Work[T] = Generator[Request | Future[Any] | float, Any, T]
+"""Yields requests, and futures or seconds to wait for, so that one definition serves plain and async functions."""
+
+
+def new_future() -> Future[None]:
+    future = Future[None]()
+    future.set_running_or_notify_cancel()  # so that a task that waits for it cannot cancel it
+    return future
+
 
 class Link(abc.ABC):
     """Answers the requests of one run. The helpers for tests have their own, which need no server."""
 
     loop: asyncio.AbstractEventLoop | None = None
     """An event loop that must keep running while a request is made."""
+
+    worker: object = None
+    """The worker whose connections it uses, from any thread. The links for tests have none."""
 
     is_in_database = True
     """The application's transaction can record a step."""
@@ -36,6 +50,25 @@ class Link(abc.ABC):
 
     @abc.abstractmethod
     async def send_async(self, request: Request) -> Any: ...
+
+    def drive[T](self, work: Work[T]) -> T:
+        def answer(each: Request | Future[Any] | float) -> object:
+            if isinstance(each, Request):
+                return self.send(each)
+            if isinstance(each, Future):
+                return each.result()
+            time.sleep(each)
+            return None
+
+        return drive(work, answer)
+
+    async def drive_async[T](self, work: Work[T]) -> T:
+        def answer(each: Request | Future[Any] | float) -> Awaitable[object]:
+            if isinstance(each, Request):
+                return self.send_async(each)
+            return asyncio.wrap_future(each) if isinstance(each, Future) else asyncio.sleep(each)
+
+        return await drive_async(work, answer)
 
     def spawn(self, task: Any, jobs: list[NewJob], body: Encoded) -> Exchange[Any]:
         """Store a chunk of children. body has the jobs as the push middleware has left them."""
@@ -68,7 +101,7 @@ class WorkerLink(Link):
     """Uses the worker's connections, which lead to the server of the lease."""
 
     def __init__(self, worker: WorkerBase):
-        self._worker, self.loop = worker, worker.loop
+        self._worker, self.worker, self.loop = worker, worker, worker.loop
 
     def send(self, request: Request) -> Any:
         worker = self._worker

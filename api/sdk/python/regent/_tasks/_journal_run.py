@@ -16,12 +16,12 @@ import inspect
 import threading
 import time
 import uuid
-from collections.abc import AsyncIterator, Awaitable, Callable, Generator, Iterable, Iterator
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Iterator
 from concurrent.futures import Future
 from typing import Any, NamedTuple, NoReturn, TypeVar
 
 from .._core._event_loops import running_loop
-from .._core._exchange import Exchange, Request, drive, drive_async, single
+from .._core._exchange import Exchange, Request, single
 from .._core._http import is_proxy_refusal
 from .._core._journal_errors import RecordedFailure, Suspended
 from .._core._outcome import NO_LIMIT, JobCanceled, Postpone, job_limit
@@ -36,12 +36,10 @@ from .._worker._own_ack import ack_refusals
 from .._worker._task_failure import Refused
 from .._worker._task_retries import Retries
 from .._worker._worker import current_worker, is_aborted, job_canceled, raise_if_interrupted
-from ._journal_link import Link, WorkerLink, is_undecryptable
+from ._journal_link import Link, WorkerLink, is_undecryptable, new_future
+from ._journal_link import Work as Work
 
 T = TypeVar("T")
-
-Work = Generator[Request | Future[Any] | float, Any, T]
-"""Yields requests, and futures or seconds to wait for, so that one definition serves plain and async functions."""
 
 Entry = dict[str, Any]
 
@@ -82,6 +80,7 @@ class Run:
         self.has_executed = self._is_canceled = False
         self.has_overrun = False  # a step has ended after the job's timeout
         self.patches: dict[str, bool] = {}  # the answers that the function has received
+        self.emitted: list[str] = []  # the steps that have values from an earlier run, once the journal is open
         self._limit, self._cancellation = job_limit.get(), current_cancellation.get(None)
         self.verdict: BaseException | None = None  # what a stopped run has ended with, until the worker takes it
         self._lock = threading.Lock()
@@ -160,7 +159,7 @@ class Run:
     @contextlib.contextmanager
     def running(self) -> Iterator[None]:
         """Surround a step from the call of its function until it is recorded."""
-        self._running.add(ended := _new_future())
+        self._running.add(ended := new_future())
         try:
             yield
         except BaseException as error:
@@ -200,7 +199,7 @@ class Run:
         self.check()
         with misuse(self, _SUBJECTS.get(kind, kind)):
             check_name(name)
-        ended, spawns = _new_future(), _current_spawns.get()
+        ended, spawns = new_future(), _current_spawns.get()
         role = "spawn" if kind == "step" and spawns else kind  # a generator's steps are part of its spawn
         with self._lock:
             key = Key(kind, name, self._uses[kind, name])
@@ -257,23 +256,10 @@ class Run:
             raise
 
     def drive(self, work: Work[T]) -> T:
-        def answer(each: Request | Future[Any] | float) -> object:
-            if isinstance(each, Request):
-                return self.link.send(each)
-            if isinstance(each, Future):
-                return each.result()
-            time.sleep(each)
-            return None
-
-        return drive(work, answer)
+        return self.link.drive(work)
 
     async def drive_async(self, work: Work[T]) -> T:
-        def answer(each: Request | Future[Any] | float) -> Awaitable[object]:
-            if isinstance(each, Request):
-                return self.link.send_async(each)
-            return asyncio.wrap_future(each) if isinstance(each, Future) else asyncio.sleep(each)
-
-        return await drive_async(work, answer)
+        return await self.link.drive_async(work)
 
     def entry(self, key: Key) -> Work[Entry | None]:
         """Return the entry of a call if it had ended before this run. Of concurrent calls, one opens the journal."""
@@ -291,7 +277,7 @@ class Run:
             ended, retrying = (_by_key(journal.get(name) or ()) for name in ("entries", "retrying"))
             self._errors = {key: entry.get("errors", 0) for key, entry in retrying.items()}
             self._positions = {key: entry.get("call", 0) for key, entry in (ended | retrying).items()}
-            self._entries = ended
+            self.emitted, self._entries = journal.get("emitted") or [], ended
 
     def errors_of(self, key: Key) -> int:
         """Return how often a step has failed in earlier runs. The journal must be open."""
@@ -312,7 +298,7 @@ class Run:
     def in_turn(self, work: Work[T]) -> Work[T]:
         """Do work after that which other calls have passed here before, unless the run is stopped by then."""
         with self._lock:
-            earlier, self._turn = self._turn, (turn := _new_future())
+            earlier, self._turn = self._turn, (turn := new_future())
         try:
             if not earlier.done():
                 yield earlier
@@ -408,12 +394,6 @@ class Run:
             keys = dict.fromkeys(self._latest_failures)
             for key in [key for key in keys if key.kind == "step"] + [key for key in keys if key.kind != "step"][-1:]:
                 yield from self.post("reopen", **key._asdict())
-
-
-def _new_future() -> Future[None]:
-    future = Future[None]()
-    future.set_running_or_notify_cancel()  # so that a task that waits for it cannot cancel it
-    return future
 
 
 def _by_key(entries: Iterable[Entry]) -> dict[Key, Entry]:

@@ -35,6 +35,7 @@ from .._worker._lease import error_text
 from .._worker._own_ack import ack_refusals
 from .._worker._worker import is_aborted, is_interrupted
 from ._arrival import check_arrival
+from ._emit import StepValues
 from ._function import is_callable
 from ._journal_run import Entry, Key, Run, Work, current_step, find_run, misuse
 from ._journal_wait import Timeout
@@ -330,7 +331,7 @@ class _Step:
     def execute(self) -> None:
         with self._inside():
             if self._transaction is None:
-                return self._keep(self._function())
+                return self._keep(self._call_function())
             with (manager := self._begin(is_async=False)) as entered:
                 with self._checking():
                     execute = _drivers.synchronous(handle := _step_transaction.handle_of(manager, entered))
@@ -338,7 +339,7 @@ class _Step:
                     if not is_deferred:
                         drive(self._begin_record(handle), execute)
                     with _step_transaction.kept_open(handle, self._refuse_own_commit):
-                        self._keep(self._function() if entered is None else self._function(entered))
+                        self._keep(self._call_function(entered))
                 drive(self._finish_record(handle), execute)
 
     async def execute_async(self) -> None:
@@ -362,7 +363,7 @@ class _Step:
     async def _execute_async(self) -> None:
         with self._inside():
             if self._transaction is None:
-                return self._keep(await _awaited(self._function()))
+                return self._keep(await self._await_function())
             async with (manager := self._begin(is_async=True)) as entered:
                 with self._checking():
                     execute = _drivers.asynchronous(handle := _step_transaction.handle_of(manager, entered))
@@ -370,8 +371,19 @@ class _Step:
                     if not is_deferred:
                         await drive_async(self._begin_record(handle), execute)
                     with _step_transaction.kept_open(handle, self._refuse_own_commit):
-                        self._keep(await _awaited(self._function() if entered is None else self._function(entered)))
+                        self._keep(await self._await_function(entered))
                 await drive_async(self._finish_record(handle), execute)
+
+    def _call_function(self, entered: object = None) -> object:
+        with self._values():
+            return self._function() if entered is None else self._function(entered)
+
+    async def _await_function(self, entered: object = None) -> object:
+        async with self._values():
+            return await _awaited(self._function() if entered is None else self._function(entered))
+
+    def _values(self) -> StepValues | contextlib.nullcontext[None]:
+        return StepValues(self._run, self._key.name) if self._run else contextlib.nullcontext()
 
     @contextlib.contextmanager
     def _inside(self) -> Iterator[None]:

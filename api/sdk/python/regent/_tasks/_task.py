@@ -12,6 +12,7 @@ from .._core._types import Message
 from .._operations import _jobs
 from .._worker._task_failure import HOOKS
 from ._celery_names import METHODS, no_option
+from ._emit import call_emitting
 from ._enqueue import EnqueueOptions, NewJob, check_key, check_options, merge_options
 from ._function import Bound, TaskFunction
 from ._hook import hook_function
@@ -115,8 +116,10 @@ class BaseTask(Generic[V, R]):
     def _call(self, message: Message) -> Any:
         """Call the function for the current job, and return its result or an awaitable for that."""
         if self._manages_steps:
-            return self._function.call(message)
-        return call_function(self._settings.retries if self._settings.steps else None, self._function.call, message)
+            return call_emitting(self._function.call, message)
+        if self._settings.steps:
+            return call_function(self._settings.retries, self._function.call, message)
+        return call_function(None, call_emitting, self._function.call, message)
 
     def _call_directly(self, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
         return call_directly(self._original, args, kwargs) if self._settings.steps else self._original(*args, **kwargs)

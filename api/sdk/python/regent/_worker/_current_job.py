@@ -40,6 +40,7 @@ class CurrentJob:
     # These belong to _tasks/_journal_run.py.
     _run: Any = None  # if its task has steps
     _misuse: Exception | None = None  # it has made a call that needs steps, but its task has none
+    _emitters: dict[str, Any] | None = None  # by step; it belongs to _tasks/_emit.py
 
     def __init__(self, message: Message, store: _Store, link: Any = None):
         self.message, self._store, self._link = message, store, link  # the link leads to the journal in a test

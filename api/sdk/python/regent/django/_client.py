@@ -18,6 +18,7 @@ from .._core._types import Message, Priority, RegentError
 from .._django_support._django_database import Alias
 from .._embedding._embed import URL, ChildTransport
 from .._operations import _jobs, _journal
+from .._operations._emitted import EmittedItem
 from .._operations._journal import JournalEntry
 from .._operations._output import output_members
 from .._sql import _statements
@@ -26,6 +27,7 @@ from .._tasks._children import ChildOutcome
 from .._tasks._decorators import E, WithPayload
 from .._tasks._enqueue import JobOptions, NewJob
 from .._tasks._filter import JobFilter
+from .._tasks._follower import Follower, Update
 from .._tasks._job import JobHandle, JobStatus, capture_of
 from .._tasks._kinds import ArgumentTask, BlockingTask, Task
 from .._tasks._listed_job import ListedJob
@@ -50,6 +52,7 @@ _FUNCTIONS: dict[object, str] = {_jobs.status: "get_job_v2", _jobs.cancel: "canc
 class _Job(JobHandle[R]):
     # Identifies the transaction that has enqueued the job, because Django replaces this list when one ends.
     _commit_hooks: object = None
+    _needs_server = False
 
     def wait(self, timeout: float | None = None) -> R:
         self._require_commit()
@@ -92,9 +95,27 @@ class _Job(JobHandle[R]):
                 "wait after the atomic block, or in a test call run_tasks first"
             )
 
-    def _poll(self, lent: bool) -> JobStatus[R]:
+    def emitted(self, *, after: str | None = None, timeout: float | None = None) -> Iterator[EmittedItem]:
+        self._require_commit()
+        return super().emitted(after=after, timeout=timeout)
+
+    def _poll(self, follower: Follower, longest: float, lent: bool) -> Update | None:
         # Without a slot, a task asks the worker's server, because the jobs that have slots may need every connection.
-        return JobHandle[R](self._task, self.reference)._poll(lent) if lent else super()._poll(lent)
+        if lent:
+            return JobHandle[R](self._task, self.reference)._poll(follower, longest, lent)
+        return super()._poll(follower, longest, lent)
+
+    def _update(self, follower: Follower, longest: float) -> Exchange[Update]:
+        """Query the database, unless only a server can decrypt the values."""
+        if not (self._needs_server or capture_of(self._task.client)):
+            job = execute(_statements.job("get_job_v2", self.reference, self._task._settings.group))
+            read = _statements.emitted_page(self.reference, follower.after)
+            page = _as_request(read) if follower.wants_values else None
+            self._needs_server = bool(page and any(item.get("encrypted") for item in page["items"]))
+            if not self._needs_server:
+                return Update(repr((job.state, job.attempts, job.run_at, job.progress, job.output_pending)), job, page)
+            follower.version = None
+        return (yield from super()._update(follower, longest))
 
     def _call(self, operation: Callable[..., Exchange[Job]], **options: bool) -> Exchange[JobStatus[R]]:
         def in_database(_: object, reference: str, *, group: str, force: bool = False) -> Exchange[Job]:

@@ -6,6 +6,7 @@ from urllib.parse import unquote
 
 from asgiref.sync import sync_to_async
 
+from .._core._encoding import encode_json
 from .._core._exchange import Exchange, Request
 from .._core._items import Encoded
 from .._core._statement import query
@@ -39,6 +40,8 @@ FROM json_to_record(CAST($1 AS text)::json)
                position integer, last boolean, queue text, payloads text[], jobs jsonb, items text[],
                definition jsonb, reference text, after text, "errorType" text, "mayRetry" boolean,
                "retryLimit" integer, call integer)"""
+
+_EMIT = "SELECT queen.log_emit_v1(CAST($1 AS text)::json -> 'batches')::text"
 
 # The step would do nothing while a server is running one.
 _LOCK_CHECKS = "SELECT count(pg_advisory_xact_lock(queen._lock_id(CAST($1 AS text)::json ->> 'name')))::text"
@@ -78,6 +81,8 @@ SELECT 'null'"""
 class DatabaseLink(Link):
     def send(self, request: Request) -> Any:
         *_, reference, action = request.path.split("/")
+        if action == "emitted":
+            return {"results": _as_request(query(_EMIT, batches=_emitted_rows(request.body)))}
         members: Any = request.body or {"reference": unquote(reference), **(request.params or {})}
         if action == "record":
             members = members | {"value": json.dumps(members.get("value"))}
@@ -91,6 +96,16 @@ class DatabaseLink(Link):
         payloads = [json.dumps(job.data) for job in jobs]
         arguments = {"payloads": payloads, "jobs": without(body["jobs"], "payload"), "items": items_of(body)}
         return (yield Request("/spawn", body | arguments))
+
+
+def _emitted_rows(body: Any) -> list[dict[str, Any]]:
+    """Return the batches of a request in the form of queen._emitted_batch."""
+    return [
+        {name: batch[name] for name in ("offset", "step", "run", "batch")}
+        | {"partition_id": batch["partitionId"], "lease_id": batch["leaseId"], "consumer_group": batch["consumerGroup"]}
+        | {"items": encode_json(batch["values"]).decode(), "sizes": [len(encode_json(v)) for v in batch["values"]]}
+        for batch in json.loads(body)["batches"]
+    ]
 
 
 def check_jobs() -> None:

@@ -236,6 +236,7 @@ class CapturedJob:
         self._cancellation, self._journal.waiting = Cancellation(), None
         self._journal.awaits_forgotten = False
         self._was_delivered = True
+        self._journal.emitted.retract("")
         self._due = min(self._due, datetime.now(UTC))  # a wait can end early
         self.state, self._attempts = "running", self._attempts + 1
         self._members["startedAt"] = datetime.now(UTC).isoformat()

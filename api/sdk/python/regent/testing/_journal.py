@@ -10,6 +10,7 @@ from typing import Any
 
 from .._core._encoding import encode_json
 from .._core._types import RegentError
+from ._emitted import Emitted
 
 Entry = dict[str, Any]
 Key = tuple[str, str, int]
@@ -71,6 +72,7 @@ class Journal:
     def __init__(self) -> None:
         self.entries: dict[Key, Entry] = {}
         self.spawns: dict[str, Spawn] = {}
+        self.emitted = Emitted()
         self.waiting: Entry | None = None  # the wait for which the job has been postponed
         self.marked: list[Key] = []  # the entries that a redrive forgets
         self._forgotten: list[Any] = []  # the children of the spawns that a rewind has forgotten
@@ -116,8 +118,14 @@ class Journal:
             "journalId": str(self._id),
             "entries": [entry for entry in calls if entry["state"] not in _OPEN_STATES],
             "retrying": [entry for entry in calls if entry["state"] in _OPEN_STATES],
+            "emitted": self._unfinished_emitters(),
             "postponeMs": _MAX_DELAY // timedelta(milliseconds=1) if self.awaits_forgotten else 0,
         }
+
+    def _unfinished_emitters(self) -> list[str]:
+        """Return the steps that have emitted values and have not ended."""
+        ended = {name for (kind, name, _), e in self.entries.items() if kind == "step" and e["state"] != "retrying"}
+        return [step for step in self.emitted.steps() if step and step not in ended]
 
     def record(self, request: dict[str, Any], is_last_attempt: bool) -> dict[str, Any]:
         name, limit = request["name"], request.get("retryLimit")
@@ -196,6 +204,8 @@ class Journal:
         for name, spawn in self.spawns.items():  # a forgotten call may be in its generator
             if any(key[0] != "signal" for key in keys & spawn.before_end):
                 self.entries["spawn", name, 0]["state"] = "started"
+        for step in self._unfinished_emitters() if from_step else ():
+            self.emitted.retract(step)
         self.marked, self._id = [], uuid.uuid4() if from_step else self._id
         spawns = [spawn for name, spawn in self.spawns.items() if any(key[:2] == ("child_wait", name) for key in keys)]
         return [child for spawn in spawns for child in spawn.children]

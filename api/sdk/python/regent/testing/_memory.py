@@ -17,17 +17,19 @@ from .._core._outcome import Postpone
 from .._core._types import Message
 from .._operations import _jobs
 from .._tasks._enqueue import Enqueued, NewJob, as_messages
+from .._tasks._follower import ENDINGS
 from .._tasks._handler import encode_result
 from .._tasks._task import BaseTask
 from .._worker._lease import error_text
 from ..rest.models.job import Job
 from . import _queries
 from ._captured_job import CapturedJob, unknown_status
+from ._emitted import Emitted
 
 _ID_WINDOW = timedelta(hours=1)
 _KEY_TAKEN = "an unfinished job has its unique key"
 _QUERY_ROUTE = re.compile(r"/api/v1/jobs/(query|count|cancel|retry|redrive)")
-_JOB_ROUTE = re.compile(r"/api/v1/jobs/([^/]+)(/cancel|/retry|/redrive|/signals|/journal|/children)?")
+_JOB_ROUTE = re.compile(r"/api/v1/jobs/([^/]+)(/cancel|/retry|/redrive|/signals|/journal|/children|/updates)?")
 
 
 def _as_sent(status: dict[str, Any]) -> dict[str, Any]:
@@ -261,6 +263,8 @@ class Memory:
                 return self._answer_children(job, request.url.params["name"])
             answer = self._answer_redrive if route[2] == "/redrive" else self._answer_journal
             return answer(job, json.loads(request.content or "null"))
+        if route[2] == "/updates":
+            return self._answer_update(route[1], request.url.params)
         if not (found := self.find(route[1])):
             return httpx.Response(200, json=unknown_status(route[1]))
         if route[2] == "/cancel":
@@ -271,6 +275,19 @@ class Memory:
             self._change("retry", found)
         status = found._status()
         return httpx.Response(200, json=_as_sent(status))
+
+    def _answer_update(self, reference: str, params: httpx.QueryParams) -> httpx.Response:
+        """It does not wait, and always has the status."""
+        job, after = self.find(reference), params.get("after", "0")
+        if not (after.isascii() and after.isdecimal()):
+            return httpx.Response(400, json={"error": "after is not the cursor of an emitted item", "code": "QN400"})
+        status = _as_sent(job._status() if job else unknown_status(reference))
+        update: dict[str, Any] = {"version": str(hash(repr(status))), "job": status}
+        if "emitted" in params:
+            ending = {"state": status["state"], "ended": status["state"] in ENDINGS}
+            with self._lock:
+                update["emitted"] = (job._journal.emitted if job else Emitted()).page(int(after)) | ending
+        return httpx.Response(200, json=update)
 
     def _answer_children(self, job: CapturedJob, name: str) -> httpx.Response:
         if spawn := job._journal.spawns.get(name):

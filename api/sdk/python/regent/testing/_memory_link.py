@@ -41,6 +41,8 @@ class MemoryLink(Link):
             if not (response := journal.record(request, job._is_last_attempt())).get("retry"):
                 self._reset_attempts()
             return response | {"lastAttempt": job._is_last_attempt()}
+        if action == "emitted":
+            return {"results": [{"status": journal.emitted.store(b)} for b in json.loads(request)["batches"]]}
         if action == "children":
             return {"children": journal.spawns[request["name"]].outcomes()}
         if action == "reopen":

@@ -6,8 +6,8 @@ export type MessageHeaders = Record<string, string>;
 /** Decides which messages of an unordered queue start first. It cannot be combined with a partition. */
 export type Priority = 'high' | 'normal' | 'low';
 
-/** look is status, except that it never runs a captured job. force is cancel with that option. */
-export type JobAction = 'status' | 'look' | 'cancel' | 'force' | 'retry';
+/** force is cancel with that option. */
+export type JobAction = 'status' | 'cancel' | 'force' | 'retry';
 
 /** One message to be pushed. */
 export interface Item<T> {

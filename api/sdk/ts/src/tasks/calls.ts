@@ -1,6 +1,7 @@
 import type { SchemaOptions } from '../core/schema.js';
 import type { Delivered } from '../core/types.js';
-import type { QueueDefinition } from '../gen/types.gen.js';
+import { emitValues } from '../gen/sdk.gen.js';
+import type { EmitRequest, QueueDefinition } from '../gen/types.gen.js';
 import { reference } from '../operations/jobs.js';
 import { ownOutputs, type OwnOutput } from '../operations/output.js';
 import type { WorkerBase } from '../worker/base.js';
@@ -9,6 +10,8 @@ import type { JobOutput, Span } from '../worker/lease.js';
 import { deliverOutput, lostOutput } from '../worker/output.js';
 import { stopExcuses } from '../worker/stop.js';
 import { mayRetry } from '../worker/task-failure.js';
+import { JobValues } from './emit.js';
+import { EmitSender } from './emit-sender.js';
 import { JournalCalls } from './journal-calls.js';
 import { DatabaseJournal } from './journal.js';
 import { toTaskMessage, type TaskMessage } from './message.js';
@@ -26,6 +29,7 @@ export type TaskHandler<T, R> = (payload: T, message: Delivered<T>) => R | Promi
 const MAX_OUTPUT_BYTES = 65536;
 
 const journalCalls = new WeakMap<WorkerBase, JournalCalls>();
+const emitSenders = new WeakMap<WorkerBase, EmitSender>();
 
 /** Returns the calls of a task's handler. */
 export function taskCalls<T, R>(handler: StepHandler<T, R>, options: SchemaOptions<T> & { steps?: boolean }, definition: QueueDefinition): Calls {
@@ -35,15 +39,22 @@ export function taskCalls<T, R>(handler: StepHandler<T, R>, options: SchemaOptio
     async handle(worker, span) {
       let output: R | undefined;
       let progress: Progress | undefined;
+      let flushValues: (() => Promise<void>) | undefined;
       let ended = false;
+      const flushBeforeAck = async () => void (await Promise.all([progress?.flush(), flushValues?.()]));
       const setProgress = async (value: unknown) => {
         if (ended) return;
-        const own = (progress ??= new Progress(worker, span.lease.messages[span.start]));
-        span.lease.flushProgress = () => own.flush();
-        await own.set(value);
+        progress ??= new Progress(worker, span.lease.messages[span.start]);
+        span.lease.flushProgress = flushBeforeAck;
+        await progress.set(value);
       };
       const shared = options.steps ? journalCallsOf(worker) : undefined;
-      const delivery = new StepDelivery(shared && stepJob(worker, span, shared));
+      const values = new JobValues(() => {
+        const { partitionId, offset = 0, leaseId, consumerGroup } = span.lease.messages[span.start];
+        const onBegin = (flush: () => Promise<void>) => void (ended || ([flushValues, span.lease.flushProgress] = [flush, flushBeforeAck]));
+        return { sender: emitSenderOf(worker), lease: { partitionId, offset, leaseId, consumerGroup }, onBegin };
+      });
+      const delivery = new StepDelivery(values, shared && stepJob(worker, span, shared, values));
       const job = { queue: worker.queue, setProgress, isCanceled: () => span.lease.hasCanceled(span.start, span.end) };
       const calls = singleCalls<T>(async (message) => void (output = await delivery.call(handler, toTaskMessage(message, job))), options);
       const ownOutput: OwnOutput = { message: span.lease.messages[span.start] };
@@ -73,11 +84,20 @@ function journalCallsOf(worker: WorkerBase): JournalCalls {
   return calls;
 }
 
-function stepJob(worker: WorkerBase, span: Span, calls: JournalCalls): StepJob {
+function emitSenderOf(worker: WorkerBase): EmitSender {
+  const { signal } = worker.canceled;
+  const send = (body: string) => worker.caller.singleAttempts(signal).once((client) => emitValues({ client, body: {} as EmitRequest, bodySerializer: () => body }));
+  const sender = emitSenders.get(worker) ?? new EmitSender(send, signal);
+  emitSenders.set(worker, sender);
+  return sender;
+}
+
+function stepJob(worker: WorkerBase, span: Span, calls: JournalCalls, values: JobValues): StepJob {
   const { lease, start } = span;
   const message = lease.messages[start];
   return {
     journal: new DatabaseJournal(worker.caller, calls, message, reference(worker.queue, message.partition, message.transactionId, message.offset ?? '')),
+    values,
     isStopping: () => worker.stopping.signal.aborted,
     isAboutToStop: (error) => stopExcuses(worker, lease, span.attempt, error),
     isLeaseLost: () => lease.hold === 'dropped',

@@ -2,8 +2,8 @@ import type { Caller, Checks } from '../core/caller.js';
 import { resultAt } from '../core/errors.js';
 import { throughMiddleware } from '../core/headers.js';
 import type { JobAction } from '../core/types.js';
-import { enqueueJobs, redriveJob } from '../gen/sdk.gen.js';
-import type { Child, EnqueueRequest, Job, JournalEntry, QueueDefinition, RedriveJobRequest, RedriveJobResponse } from '../gen/types.gen.js';
+import { enqueueJobs, getJobUpdate, redriveJob } from '../gen/sdk.gen.js';
+import type { Child, EnqueueRequest, Job, JobUpdate, JournalEntry, QueueDefinition, RedriveJobRequest, RedriveJobResponse } from '../gen/types.gen.js';
 import { callJob } from '../operations/jobs.js';
 import { readChildren, readJournal, sendSignal } from '../operations/journal.js';
 import { QUEUE_MODE } from '../operations/queue.js';
@@ -12,7 +12,7 @@ import type { TransactionHandle } from '../sql/adapters.js';
 import { DatabaseTransaction } from '../sql/within.js';
 import { QueueCreator } from './definition.js';
 import { groupedId, jobId } from './job-id.js';
-import type { EncodedJob, JobStore, StoredJob } from './job-store.js';
+import type { EncodedJob, JobStore, StoredJob, UpdateQuery } from './job-store.js';
 
 /** How long wait expects the commit of a job's transaction. No other session can tell an open one from a rollback. */
 const COMMIT_MS = 10_000;
@@ -67,8 +67,13 @@ export class DatabaseStore implements JobStore {
     return options.within !== undefined;
   }
 
-  call(action: JobAction, reference: string, waiting?: AbortSignal): Promise<Job> {
-    return callJob(waiting ? this.caller.singleAttempts(waiting) : this.caller, action, reference, { group: this.group });
+  call(action: JobAction, reference: string): Promise<Job> {
+    return callJob(this.caller, action, reference, { group: this.group });
+  }
+
+  update(reference: string, query: UpdateQuery, waiting: AbortSignal): Promise<JobUpdate> {
+    const request = { path: { reference }, query: { ...query, consumerGroup: this.group || undefined } };
+    return this.caller.singleAttempts(waiting).read((client) => getJobUpdate({ client, ...request }), query.waitMs);
   }
 
   signal(reference: string, name: string, text: string, within?: TransactionHandle): Promise<boolean> {

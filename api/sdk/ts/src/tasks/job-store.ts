@@ -1,6 +1,6 @@
 import type { Duration, Time } from '../core/time.js';
 import type { JobAction, MessageHeaders, Priority } from '../core/types.js';
-import type { Child, Job, JournalEntry, NewJob, RedriveJobRequest, RedriveJobResponse } from '../gen/types.gen.js';
+import type { Child, EmittedPage, GetJobUpdateData, Job, JournalEntry, NewJob, RedriveJobRequest, RedriveJobResponse } from '../gen/types.gen.js';
 import type { TransactionHandle } from '../sql/adapters.js';
 
 /** The options of Task.enqueue. */
@@ -42,14 +42,27 @@ export interface StoredJob {
   unseenForMs: number;
 }
 
+export type StoredStatus = Partial<Job> & Pick<Job, 'state'>;
+
+/** What a follower knows of its job, and how long it waits for news. */
+export type UpdateQuery = Omit<NonNullable<GetJobUpdateData['query']>, 'consumerGroup'>;
+
+/** A store that does not wait has no version, and always the status. */
+export interface StoredUpdate {
+  version?: string;
+  job?: StoredStatus;
+  emitted?: EmittedPage;
+}
+
 /** Where the jobs of one task go: to the database, or to a test's capture. */
 export interface JobStore {
   /** Stores all jobs or none. They all have the same option within. isSingle means that they are not from enqueueMany. */
   store(jobs: EncodedJob[], isSingle?: boolean): Promise<StoredJob[]>;
   /** Reports whether the locks of a chunk with this job outlast its call. */
   needsLargeChunks?(job: EncodedJob): boolean;
-  /** TaskJob.wait passes the signal that ends it, and makes its own retries. */
-  call(action: JobAction, reference: string, waiting?: AbortSignal): Promise<Partial<Job> & Pick<Job, 'state'>>;
+  call(action: JobAction, reference: string): Promise<StoredStatus>;
+  /** Makes one attempt at waiting for news, until the signal is aborted. With mayRun, a capture runs the job meanwhile. */
+  update(reference: string, query: UpdateQuery, waiting: AbortSignal, mayRun: boolean): Promise<StoredUpdate>;
   /** Sends a signal whose value is JSON text, and reports whether it is a duplicate. */
   signal(reference: string, name: string, text: string, within?: TransactionHandle): Promise<boolean>;
   journal(reference: string): Promise<JournalEntry[]>;

@@ -1,21 +1,22 @@
-import { errorText } from '../core/errors.js';
 import { toNumber } from '../core/numbers.js';
-import { bounded, sleep, transient } from '../core/retry.js';
+import { bounded, sleep } from '../core/retry.js';
 import type { Duration } from '../core/time.js';
 import type { JobAction } from '../core/types.js';
-import type { Child, Job, JournalEntry, RedriveJobRequest, RedriveJobResponse } from '../gen/types.gen.js';
+import type { Child, EmittedItem, Job, JournalEntry, RedriveJobRequest, RedriveJobResponse } from '../gen/types.gen.js';
 import { cancelAction, type CancelOptions } from '../operations/jobs.js';
 import { entryName } from '../operations/journal.js';
 import { currentSignal } from '../worker/scope.js';
 import { currentLoan, type Loan } from '../worker/slots.js';
 import { observedSignals } from '../worker/timeout.js';
-import type { EnqueueOptions, JobStore } from './job-store.js';
+import { Follower } from './follower.js';
+import type { EnqueueOptions, JobStore, StoredStatus } from './job-store.js';
 import { requireKnown } from './options.js';
 import { encodeEntryValue, type Recorded } from './values.js';
 
-const FIRST_POLL_MS = 20;
-const FIRST_WATCH_MS = 100;
-const MAX_POLL_MS = 1000;
+/** Limits the wait of a handler's request, so that it notices when its signal is aborted. */
+const HANDLER_WAIT_MS = 1000;
+/** How long a request may outlast the timeout of watch or emitted. */
+const RESPONSE_MS = 1000;
 
 /** What has become of a job whose handler returns R. */
 export interface JobStatus<R> {
@@ -68,6 +69,12 @@ export interface WaitOptions {
   signal?: AbortSignal;
 }
 
+/** The options of TaskJob.emitted. */
+export interface EmittedOptions extends WaitOptions {
+  /** The cursor of the last item that the reader has. By default, or with null or an empty string, it begins with the first. */
+  after?: string | null;
+}
+
 /** Thrown by TaskJob.wait if the job is a dead letter, is canceled, has expired or is unknown. */
 export class JobFailed extends Error {
   override name = 'JobFailed';
@@ -87,7 +94,7 @@ export class NoOutput extends Error {
   override name = 'NoOutput';
 }
 
-/** Thrown by TaskJob.wait and watch after timeoutMs. The job goes on. */
+/** Thrown by TaskJob.wait, watch and emitted after timeoutMs. The job goes on. */
 export class WaitTimeout extends Error {
   override name = 'WaitTimeout';
 }
@@ -180,79 +187,79 @@ export class TaskJob<R> {
   async wait({ timeoutMs = Infinity, signal }: WaitOptions = {}): Promise<R> {
     const limits = { timeoutMs: toNumber('timeoutMs', timeoutMs, { least: 0 }), signal };
     signal?.throwIfAborted();
-    const began = performance.now();
-    let latest = 'its status has not been read';
+    const follower = new Follower(this.#store, this.reference, this.#unseenForMs);
     const handlerSignal = currentSignal.getStore()?.()?.aborted ? undefined : currentSignal.getStore(); // clean-up code may wait
     let loan: Loan | undefined;
     const result = bounded(limits, async (ended) => {
-      for (let delayMs = FIRST_POLL_MS; !ended.aborted; delayMs = Math.min(1.5 * delayMs, MAX_POLL_MS)) {
-        try {
-          const status = await this.call('status', ended);
-          if (status.state === 'completed' && status.outputError) {
-            throw new NoOutput(`the job has completed, but has no output, because its result cannot be stored: ${status.outputError}`);
-          }
-          if (status.state === 'completed' && !status.outputPending) return status.output as R;
-          const expected = status.state === 'unknown' && performance.now() < began + this.#unseenForMs;
-          if (['dead_letter', 'canceled', 'unknown'].includes(status.state) && !expected) throw new JobFailed(status);
-          latest = `its state is ${status.state}${status.outputPending ? ', but its handler has not returned' : ''}`;
-        } catch (error) {
-          if (error instanceof JobFailed || error instanceof NoOutput || !transient(error)) throw error;
-          if (!ended.aborted) latest = `its status cannot be read: ${errorText(error)}`;
-        }
+      while (!ended.aborted) {
+        const status = (await follower.next(handlerSignal ? HANDLER_WAIT_MS : Infinity, ended)) && this.toStatus(follower.job!);
+        if (status && follower.hasEnded) return outputOf(status);
         interrupt(handlerSignal?.());
         if (!loan) {
           loan = currentLoan.getStore();
           loan?.beginWait();
         }
-        await sleep(delayMs, ended);
+        if (follower.delayMs > 0) await sleep(follower.delayMs, ended);
       }
       signal?.throwIfAborted();
-      throw new WaitTimeout(`the job has not finished after ${limits.timeoutMs} ms: ${latest}`);
+      throw new WaitTimeout(`the job has not finished after ${limits.timeoutMs} ms: ${follower.description}`);
     });
     return result.finally(() => loan?.endWait());
   }
 
   /**
-   * Yields the status now, and then whenever its state, attempts or progress have changed, until the job has ended. It asks at
-   * least once a second, so it can miss a short state. The last status is completed, dead_letter, canceled or unknown.
+   * Yields the status now, and then whenever its state, attempts or progress have changed, until the job has ended. It can miss a
+   * short state. The last status is completed, dead_letter, canceled or unknown.
    */
-  async *watch({ timeoutMs = Infinity, signal }: WaitOptions = {}): AsyncGenerator<WatchedStatus<R>, void, undefined> {
-    const began = performance.now();
-    timeoutMs = toNumber('timeoutMs', timeoutMs, { least: 0 });
-    const end = began + timeoutMs;
+  async *watch(options: WaitOptions = {}): AsyncGenerator<WatchedStatus<R>, void, undefined> {
     let latest: string | undefined;
-    for (let delayMs = FIRST_WATCH_MS; ; delayMs = Math.min(1.5 * delayMs, MAX_POLL_MS)) {
-      signal?.throwIfAborted();
-      const limits = { timeoutMs: Math.max(end - performance.now(), MAX_POLL_MS), signal };
-      const status = await bounded(limits, (ended) => this.look(latest === undefined, ended));
-      const isExpected = status?.state === 'unknown' && performance.now() < began + this.#unseenForMs;
-      const seen = JSON.stringify([status?.state, status?.attempts, status?.progress]);
-      if (status && !status.outputPending && !isExpected && seen !== latest) {
-        [latest, delayMs] = [seen, FIRST_WATCH_MS];
-        yield status;
-        if (['completed', 'dead_letter', 'canceled', 'unknown'].includes(status.state)) return;
-      }
-      signal?.throwIfAborted();
-      if (performance.now() >= end) throw new WaitTimeout(`the job has not finished after ${timeoutMs} ms`);
-      await sleep(Math.min(delayMs, end - performance.now()), signal);
+    for await (const follower of this.follow(options, () => latest !== undefined)) {
+      const [status, { hasEnded }] = [this.toStatus(follower.job!), follower];
+      const seen = JSON.stringify([status.state, status.attempts, status.progress]);
+      if (!hasEnded && (seen === latest || status.outputPending || status.state === 'unknown')) continue;
+      latest = seen;
+      yield status;
+      if (hasEnded) return;
     }
   }
 
-  /** Reads a status for watch, unless the server is away. Under capture, only the action status runs the job. */
-  private async look(isFirst: boolean, waiting: AbortSignal): Promise<WatchedStatus<R> | undefined> {
-    try {
-      return await this.call(isFirst ? 'look' : 'status', waiting);
-    } catch (error) {
-      if (!transient(error)) throw error;
-      return undefined;
+  /**
+   * Yields the values that the job emits as they arrive, and the notices about them. It can begin before the job does, outlasts an outage
+   * of the server, and ends when the job has ended and all values are read; status then tells how. It throws JobFailed if the job is
+   * unknown, and WaitTimeout after timeoutMs. With 0, it first yields the items that are stored.
+   */
+  async *emitted(options: EmittedOptions = {}): AsyncGenerator<EmittedItem, void, undefined> {
+    requireKnown('emitted', options, ['after', 'timeoutMs', 'signal']);
+    const after = options.after ?? '';
+    if (typeof after !== 'string') throw new TypeError('after must be the cursor of an item, which is a string');
+    for await (const follower of this.follow(options, () => true, { after: after || undefined })) {
+      const { items, ended, state } = follower.page!;
+      yield* items;
+      if (ended && state !== 'unknown') return;
+      if (follower.job!.state === 'unknown' && follower.hasEnded) throw new JobFailed(this.toStatus(follower.job!));
     }
   }
 
-  private async call(action: JobAction, waiting?: AbortSignal): Promise<JobStatus<R>> {
-    return this.toStatus(await this.#store.call(action, this.reference, waiting));
+  /** Yields its follower after each response, until the timeout. mayRun tells whether a capture runs the job for the next request. */
+  private async *follow({ timeoutMs = Infinity, signal }: WaitOptions, mayRun: () => boolean, values?: { after?: string }): AsyncGenerator<Follower, never> {
+    timeoutMs = toNumber('timeoutMs', timeoutMs, { least: 0 });
+    const end = performance.now() + timeoutMs;
+    const follower = new Follower(this.#store, this.reference, this.#unseenForMs, values);
+    for (;;) {
+      signal?.throwIfAborted();
+      const leftMs = Math.max(end - performance.now(), 0);
+      if (await bounded({ timeoutMs: leftMs + RESPONSE_MS, signal }, (ended) => follower.next(leftMs, ended, mayRun()))) yield follower;
+      signal?.throwIfAborted();
+      if (performance.now() >= end && !follower.page?.more) throw new WaitTimeout(`the job has not finished after ${timeoutMs} ms`);
+      if (follower.delayMs > 0) await sleep(Math.min(follower.delayMs, end - performance.now()), signal);
+    }
   }
 
-  private toStatus(job: Partial<Job> & Pick<Job, 'state'>): JobStatus<R> {
+  private async call(action: JobAction): Promise<JobStatus<R>> {
+    return this.toStatus(await this.#store.call(action, this.reference));
+  }
+
+  private toStatus(job: StoredStatus): JobStatus<R> {
     const { state, attempts, lastError, runAt, worker, output, startedAt, finishedAt, outputError, outputPending, progress, expiresAt, expired } = job;
     if (state !== 'unknown') this.#unseenForMs = 0;
     return {
@@ -263,6 +270,13 @@ export class TaskJob<R> {
       ...(expiresAt && { expiresAt: new Date(expiresAt) }), ...(expired && { expired }),
     };
   }
+}
+
+/** Returns the output of a job that has ended. */
+function outputOf<R>(status: JobStatus<R>): R {
+  if (status.state !== 'completed') throw new JobFailed(status);
+  if (status.outputError) throw new NoOutput(`the job has completed, but has no output, because its result cannot be stored: ${status.outputError}`);
+  return status.output as R;
 }
 
 /** Throws if the signal of the handler that waits is aborted. */

@@ -15,6 +15,14 @@ export type TaskMessage<T> = Delivered<T> & {
    * second are sent, and always the last. It never throws; if a value cannot be stored, the worker logs a warning.
    */
   readonly setProgress: (progress: unknown) => Promise<void>;
+  /**
+   * Adds up to 1 MiB of JSON to the values of the job; see TaskJob.emitted. With the option steps, it must be called inside a step, and
+   * anywhere else it makes the job a dead letter. It throws for an invalid value, and after its step or handler has returned.
+   *
+   * It does not wait. The values are sent within 50 ms, and are stored before their step is recorded or their job ends. If that is not
+   * possible, the attempt fails. When the step or job runs again, its earlier values are retracted. Beyond 16 MiB for a job, they are dropped.
+   */
+  readonly emit: (value: unknown) => void;
 };
 
 /** What a message needs of the worker that has its job. */

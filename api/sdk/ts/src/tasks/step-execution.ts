@@ -7,6 +7,7 @@ import type { JournalEntry } from '../gen/types.gen.js';
 import { databaseMessage, isConflict, type Transactor } from '../sql/transactions.js';
 import type { StepRetry } from '../worker/lease.js';
 import { currentSignal } from '../worker/scope.js';
+import type { JobValues } from './emit.js';
 import type { Journal } from './journal.js';
 import { describeError, Suspended } from './step-errors.js';
 import { encodeEntryValue } from './values.js';
@@ -17,6 +18,7 @@ const MAX_REPEATS = 20;
 /** What a run needs of the worker that has its job. */
 export interface StepJob {
   journal: Journal;
+  values: JobValues;
   /** Reports whether the worker is stopping, and would like to give the job back. */
   isStopping(): boolean;
   /** Is isStopping after an error, and waits briefly for a signal that may have caused it. */
@@ -81,8 +83,8 @@ export class StepExecution {
     private readonly run: Run,
     private readonly job: StepJob,
     private readonly step: Step,
-    /** Its number among the calls of the function, and how often it has had an error. */
-    private readonly place: { call: number; errors?: number },
+    /** Its number among the calls of the function, how often it has had an error, and whether an earlier run has left values. */
+    private readonly place: { call: number; errors?: number; hasEmitted?: boolean },
   ) {
     this.what = `step ${JSON.stringify(step.name)}`;
   }
@@ -105,14 +107,17 @@ export class StepExecution {
     const context = { key: stepKey(run.journalId, step.name), signal, lastAttempt: lastAttempt ?? run.message!.lastAttempt ?? false };
     const scope: ReturnType<typeof currentStep.getStore> = { run, name: step.name, hasEnded: false, lastAttempt };
     const outer = currentSignal.getStore();
-    try {
-      const call = async () => await step.call(context, transaction);
-      const value = await currentStep.run(scope, () => currentSignal.run(() => (scope.hasEnded ? outer?.() : signal), call));
-      if (scope.misuse) throw scope.misuse; // a result that depends on a refused call must not be recorded
-      return run.checked(`the result of ${this.what} cannot be stored`, () => encodeEntryValue(value, 'result'));
-    } finally {
-      scope.hasEnded = true;
-    }
+    const call = async () => {
+      try {
+        return await currentStep.run(scope, () => currentSignal.run(() => (scope.hasEnded ? outer?.() : signal), async () => await step.call(context, transaction)));
+      } finally {
+        scope.hasEnded = true;
+      }
+    };
+    // As after an error of the journal, values that cannot be stored fail the attempt and not the step.
+    const value = await this.job.values.surround(step.name, this.place.hasEmitted ?? false, call, (error) => run.stop({ source: 'loss', error }));
+    if (scope.misuse) throw scope.misuse; // a result that depends on a refused call must not be recorded
+    return run.checked(`the result of ${this.what} cannot be stored`, () => encodeEntryValue(value, 'result'));
   }
 
   private async record(text: string): Promise<StepResult> {

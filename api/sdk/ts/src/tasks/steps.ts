@@ -7,11 +7,12 @@ import { entryName } from '../operations/journal.js';
 import { timeText } from '../operations/timers.js';
 import { toTransactor, type TransactionOf, type TransactionSource } from '../sql/transactions.js';
 import type { StepRetry } from '../worker/lease.js';
+import { encodeEmitted, type JobValues } from './emit.js';
 import type { WaitLimit } from './journal.js';
 import type { TaskMessage } from './message.js';
 import { MAX_INTEGER, requireKnown, whole } from './options.js';
 import { describeError, SignalTimeout, StepFailed } from './step-errors.js';
-import { withStepTimeout, type Step, type StepJob } from './step-execution.js';
+import { currentStep, withStepTimeout, type Step, type StepJob } from './step-execution.js';
 import { StepRun } from './step-run.js';
 import { encodeEntryValue, type Recorded } from './values.js';
 
@@ -87,9 +88,11 @@ type Holder = { [DELIVERY]?: StepDelivery; signal?: AbortSignal };
 /** Calls the handler for one delivery of a job. Middleware can call it again, unless its run has a verdict. */
 export class StepDelivery {
   private latest?: StepRun;
+  /** The handler of a task without steps is running. */
+  private isHandling = false;
 
   /** A task without the option steps has no job. */
-  constructor(private readonly job?: StepJob) {}
+  constructor(private readonly values: JobValues, private readonly job?: StepJob) {}
 
   get run(): StepRun {
     return (this.latest ??= new StepRun());
@@ -105,7 +108,24 @@ export class StepDelivery {
     const message = withSteps(given, this);
     if (this.job) return (this.latest = new StepRun(this.job)).execute(message, () => handler(message.value, message));
     if (message.hasJournal) throw refusal('the job has recorded steps, but this version of the task has none');
-    return handler(message.value, message);
+    return this.values.surround('', false, () => this.handle(handler, message), rethrow);
+  }
+
+  private async handle<T, R>(handler: StepHandler<T, R>, message: StepMessage<T>): Promise<R> {
+    this.isHandling = true;
+    try {
+      return await handler(message.value, message);
+    } finally {
+      this.isHandling = false;
+    }
+  }
+
+  emit(text: string, bytes: number): void {
+    const scope = currentStep.getStore();
+    const isInStep = scope !== undefined && scope.run === this.latest;
+    if (this.job && !isInStep) this.run.misuse('in a task with steps, emit works only inside a step, because other code is replayed');
+    if (isInStep ? scope.hasEnded : !this.isHandling) throw new Error('a value cannot be emitted after its step or handler has returned');
+    this.values.add(isInStep ? scope.name : '', text, bytes);
   }
 
   /** Returns the error that counts if the call and its middleware have failed. Without a job, no run has surrounded the handler. */
@@ -119,6 +139,10 @@ export class StepDelivery {
     const verdict = this.latest?.verdict;
     if (verdict) throw verdict.error;
   }
+}
+
+function rethrow(error: unknown): never {
+  throw error;
 }
 
 /** Makes a call in the run of a message. */
@@ -189,6 +213,10 @@ const METHODS = {
         return value ?? null;
       }));
   },
+  emit(this: Holder, value: unknown): void {
+    const encoded = encodeEmitted(value);
+    this[DELIVERY]?.emit(...encoded);
+  },
   patched(this: Holder, name: string): Promise<boolean> {
     if (!this[DELIVERY]) return Promise.resolve(name).then(entryName).then(() => true);
     return inRun(this, 'patched', async (run) => run.wait('patch', name, {}, ({ value }) => value === true));
@@ -206,7 +234,7 @@ const DESCRIPTORS = Object.entries(METHODS).map(([name, method]): [string, Prope
   },
 }]);
 
-/** Adds the methods of Steps to a message; they are not enumerable. Without a delivery, a step runs once, and its error is final. */
+/** Adds emit and the methods of Steps to a message; they are not enumerable. Without a delivery, a step runs once, and its error is final. */
 export function withSteps<T>(message: TaskMessage<T>, delivery?: StepDelivery): StepMessage<T> {
   for (const [name, descriptor] of DESCRIPTORS) Object.defineProperty(message, name, descriptor);
   return Object.defineProperty(message, DELIVERY, { configurable: true, value: delivery }) as StepMessage<T>;

@@ -6,6 +6,7 @@ import type {
 } from '../gen/types.gen.js';
 import type { EncodedJob } from '../tasks/job-store.js';
 import type { ChildTask, Chunk, EntryKey, Journal, StepError, WaitLimit } from '../tasks/journal.js';
+import { MemoryEmitted } from './memory-emitted.js';
 
 const MAX_ENTRIES = 10_000;
 const MAX_VALUE_BYTES = 1 << 20;
@@ -46,6 +47,7 @@ interface Spawn<J> {
 
 /** The journal of a captured job. It follows the stored functions in 3_jobs/journal. Times are those of Date.now, which a test can mock. */
 export class MemoryJournal<J extends ChildJob> implements Journal {
+  readonly emitted = new MemoryEmitted();
   private id = randomUUID();
   private readonly entries = new Map<string, JournalEntry>();
   private readonly spawns = new Map<string, Spawn<J>>();
@@ -84,7 +86,13 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
     const open = [...this.entries.values()].filter(({ state }) => state === 'waiting' || state === 'started');
     const ended = [...this.entries.values()].filter((entry) => entry.kind !== 'signal' && !open.includes(entry));
     const entries = ended.filter(({ kind, name }) => step === undefined || (kind === 'step' && name === step));
-    return Promise.resolve({ journalId: this.id, entries: structuredClone(entries), retrying: structuredClone([...this.retrying.values(), ...open]) });
+    const retrying = [...this.retrying.values(), ...open];
+    return Promise.resolve(structuredClone({ journalId: this.id, entries, retrying, emitted: this.unfinishedEmitters }));
+  }
+
+  /** The steps that have emitted values and have not ended. */
+  private get unfinishedEmitters(): string[] {
+    return this.emitted.steps.filter((step) => step && !this.find('step', step));
   }
 
   record(name: string, call: number, result: { text: string } | StepError): Promise<RecordResultResponse> {
@@ -195,7 +203,10 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
       if (forgotten.some((entry) => entry.kind !== 'signal' && beforeEnd?.has(entry))) Object.assign(this.find('spawn', name)!, { state: 'started', endedAt: undefined });
     }
     this.retrying.clear();
-    if (fromStep !== undefined) this.id = randomUUID();
+    if (fromStep !== undefined) {
+      this.id = randomUUID();
+      for (const step of this.unfinishedEmitters) this.emitted.retract(step);
+    }
     return { dropped, awaited: childrenOf('child_wait') };
   }
 

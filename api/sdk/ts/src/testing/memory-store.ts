@@ -9,7 +9,9 @@ import type { JobAction } from '../core/types.js';
 import { warnOnce } from '../core/warnings.js';
 import type { Child, Job, JournalEntry, RedriveJobRequest, RedriveJobResponse } from '../gen/types.gen.js';
 import { reference } from '../operations/jobs.js';
-import type { EncodedJob, JobStore, StoredJob } from '../tasks/job-store.js';
+import { JobValues } from '../tasks/emit.js';
+import { EmitSender } from '../tasks/emit-sender.js';
+import type { EncodedJob, JobStore, StoredJob, StoredStatus as Status, StoredUpdate, UpdateQuery } from '../tasks/job-store.js';
 import type { ChildTask } from '../tasks/journal.js';
 import { toTaskMessage } from '../tasks/message.js';
 import { DEFAULT_BACKOFF_MS, DEFAULT_RETRY_LIMIT } from '../tasks/options.js';
@@ -39,8 +41,6 @@ let sequence = 0;
 export function byPlace(a: MemoryJob, b: MemoryJob): number {
   return a.placedAt - b.placedAt || a.sequence - b.sequence;
 }
-
-type Status = Partial<Job> & Pick<Job, 'state'>;
 
 /** A captured job. Times are those of Date.now, which a test can mock. */
 export class MemoryJob {
@@ -265,17 +265,25 @@ export class MemoryStore implements JobStore {
     return throughMiddleware(this.caller, messages, () => Promise.resolve(add()));
   }
 
-  async call(action: JobAction, text: string, waiting?: AbortSignal): Promise<Status> {
+  call(action: JobAction, text: string): Promise<Status> {
     const job = this.byReference.get(text);
-    if (!job) return { state: 'unknown' };
-    if (waiting && action === 'status') {
+    if (!job) return Promise.resolve({ state: 'unknown' });
+    this.change(action, job);
+    return Promise.resolve({ ...structuredClone(job.status), runAt: job.runAt, postponed: job.status.state === 'retrying' && job.isPostponed });
+  }
+
+  async update(reference: string, { emitted, after = '0' }: UpdateQuery, waiting: AbortSignal, mayRun: boolean): Promise<StoredUpdate> {
+    if (!/^\d+$/.test(after)) throw refuse(400, 'after is not the cursor of an emitted item');
+    const job = this.byReference.get(reference);
+    if (job && mayRun) {
       await new Promise<unknown>((resolve) => {
         waiting.addEventListener('abort', resolve);
         void this.finish(job, waiting).then(resolve).then(() => waiting.removeEventListener('abort', resolve));
       });
     }
-    this.change(action, job);
-    return { ...structuredClone(job.status), runAt: job.runAt, postponed: job.status.state === 'retrying' && job.isPostponed };
+    const status = await this.call('status', reference);
+    const read = () => job?.journal.emitted.read(Number(after)) ?? { items: [], cursor: after };
+    return { job: status, emitted: emitted ? { ...read(), state: status.state, more: false, ended: job?.hasEnded ?? true } : undefined };
   }
 
   async signal(reference: string, name: string, text: string): Promise<boolean> {
@@ -364,6 +372,7 @@ export class MemoryStore implements JobStore {
     const replaced = others.filter((other) => other.isInLine && (other.isDebounced || byPlace(other, job) < 0));
     const controller = (job.controller = new AbortController());
     [job.journal.awaiting, job.hasStarted] = [undefined, true];
+    job.journal.emitted.retract('');
     Object.assign(status, { state: 'running', attempts: (status.attempts ?? 0) + 1, startedAt: new Date().toISOString() });
     try {
       job.end({ state: 'completed', ...storable(await this.handle(job, controller)) });
@@ -501,7 +510,9 @@ export class MemoryStore implements JobStore {
     const unleased = message(await this.decode(encoded), { ...fields, leaseId: CAPTURED_LEASE, signal: controller.signal });
     const delivered = toTaskMessage(unleased, { queue, setProgress, isCanceled: () => job.isCanceling });
     let output: unknown;
-    const stepDelivery = new StepDelivery(steps ? this.stepJob(job, controller) : undefined);
+    const sender = new EmitSender((body) => Promise.resolve(job.journal.emitted.store(body)));
+    const values = new JobValues(() => ({ sender, lease: {} }));
+    const stepDelivery = new StepDelivery(values, steps ? this.stepJob(job, controller, values) : undefined);
     const call = async () => void (output = await stepDelivery.call(handler, delivered));
     const limitMs = Number(toMs('timeoutMs', timeoutMs));
     const timed = limitMs > 0 ? () => withTimeout(limitMs, controller, call) : call;
@@ -518,9 +529,9 @@ export class MemoryStore implements JobStore {
   }
 
   /** The journal restarts the attempts, and the job knows of its cancellation. */
-  private stepJob(job: MemoryJob, controller: AbortController): StepJob {
+  private stepJob(job: MemoryJob, controller: AbortController, values: JobValues): StepJob {
     return {
-      journal: job.journal, isStopping: () => false, isAboutToStop: () => Promise.resolve(false), isLeaseLost: () => false, restartAttempts() {},
+      journal: job.journal, values, isStopping: () => false, isAboutToStop: () => Promise.resolve(false), isLeaseLost: () => false, restartAttempts() {},
       isCanceled: () => job.isCanceling, noteCanceled() {}, abort: (reason) => controller.abort(reason),
       mayRetry: (error) => mayRetry(this.registration.calls.retryOn, error, console.warn), log: console.warn,
     };
