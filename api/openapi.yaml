@@ -2715,6 +2715,9 @@ components:
           examples:
             - orders
           type: string
+        recentEmittedAfter:
+          description: The cursor after which its latest 500 emitted items begin. Absent if it has never emitted a value.
+          type: string
         reference:
           description: Identifies the job in later calls.
           type: string
@@ -3375,9 +3378,6 @@ components:
           description: The time of the last error of an unfinished job.
           format: date-time
           type: string
-        hasEmitted:
-          description: Whether it has ever emitted a value.
-          type: boolean
         hasJournal:
           description: Whether its journal has any entry, including a signal.
           type: boolean
@@ -3391,6 +3391,9 @@ components:
         postponed:
           description: Whether it is retrying because its handler has asked for a later time, and not because it has failed.
           type: boolean
+        recentEmittedAfter:
+          description: The cursor after which its latest 500 emitted items begin. Absent if it has never emitted a value.
+          type: string
         stack:
           description: The stack trace of the last failure of an unfinished job or a dead letter.
           type: string
@@ -4765,6 +4768,9 @@ components:
           description: After a redrive, queue, partition and offset are those of the new message.
           examples:
             - orders
+          type: string
+        recentEmittedAfter:
+          description: The cursor after which its latest 500 emitted items begin. Absent if it has never emitted a value.
           type: string
         reference:
           description: Identifies the job in later calls.

@@ -43,6 +43,7 @@ func jobPage(r *request) (ui.Heading, []panel) {
 		{id: "error", load: show(jobError), live: true},
 		{id: "details", load: show(jobDetails), live: true},
 		{id: journalPanel, title: "Journal", load: show(jobJournal)},
+		{id: emittedPanel, title: "Emitted values", load: show(jobEmitted)},
 		{id: "payload", title: "Payload", load: show(jobPayload)},
 		{id: "progress", title: "Progress", load: show(jobProgress), live: true},
 		{id: "output", title: "Output", load: show(jobOutput), live: true},
@@ -159,7 +160,7 @@ func jobDetails(r *request, j wire.Job) (ui.Node, error) {
 		ui.Labeled(keyLabel(ofTask), ui.Unless(ofTask && wire.IsInternalPartition(j.Partition), ui.Name(j.Partition))),
 		ui.Labeled("Group", ui.Unless(group == "" || ofTask && wire.IsInternalGroup(group), ui.Link(link("jobs", "queue", j.Queue, "group", group), ui.Name(groupLabel(group))))),
 		ui.Labeled("Worker", ui.Unless(j.Worker == nil, jobWorker(j))), ui.Labeled("Duration", jobDuration(j)),
-	), ui.If(orZero(j.Details).HasJournal, ui.Reveal(journalPanel))), err
+	), ui.If(orZero(j.Details).HasJournal, ui.Reveal(journalPanel)), ui.If(orZero(j.Details).RecentEmittedAfter != "", ui.Reveal(emittedPanel))), err
 }
 
 // ownerFact links to a task, or to a queue that is not that of a task.

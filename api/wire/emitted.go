@@ -37,6 +37,25 @@ type EmittedItem struct {
 	Encrypted bool            `json:"encrypted,omitempty" doc:"The value is missing, because it is encrypted. Only the command line gets such items, when it uses no server."`
 }
 
+// Line returns the item for a person to read: its step, and its value or notice. A text has no quotation marks.
+func (i EmittedItem) Line() string {
+	text := string(i.Value)
+	switch {
+	case i.Retracted:
+		text = "(the earlier values are retracted)"
+	case i.Truncated:
+		text = "(the further values were dropped, because the job has 16 MiB of them)"
+	case i.Encrypted:
+		text = "(encrypted)"
+	default:
+		_ = json.Unmarshal(i.Value, &text) // any other value stays JSON
+	}
+	if i.Step == "" {
+		return text
+	}
+	return i.Step + ": " + text
+}
+
 // EmittedPage is a page of the items of a job.
 type EmittedPage struct {
 	Items  []EmittedItem `json:"items" nullable:"false"`

@@ -46,9 +46,10 @@ type JobDetails struct {
 	Stack       string     `json:"stack,omitempty" doc:"The stack trace of the last failure of an unfinished job or a dead letter."`
 
 	HasJournal bool         `json:"hasJournal,omitempty" doc:"Whether its journal has any entry, including a signal."`
-	HasEmitted bool         `json:"hasEmitted,omitempty" doc:"Whether it has ever emitted a value."`
 	Awaiting   *JobAwaiting `json:"awaiting,omitempty" doc:"What an unfinished job with steps waits for."`
 	Parent     string       `json:"parent,omitempty" doc:"The reference of the job that has spawned it."`
+
+	RecentEmittedAfter string `json:"recentEmittedAfter,omitempty" doc:"The cursor after which its latest 500 emitted items begin. Absent if it has never emitted a value."`
 }
 
 // Waits reports whether a job is still to run, but does not run now.
@@ -151,6 +152,8 @@ type ListedJob struct {
 	Job
 	CreatedAt *time.Time `json:"createdAt" nullable:"true" doc:"When the message was stored; null if only its dead letter remains."`
 	Parent    string     `json:"parent,omitempty" doc:"The reference of the job that has spawned it."`
+
+	RecentEmittedAfter string `json:"recentEmittedAfter,omitempty" doc:"The cursor after which its latest 500 emitted items begin. Absent if it has never emitted a value."`
 }
 
 // JobPage is a page of the jobs that have one state.

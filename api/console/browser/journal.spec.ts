@@ -39,3 +39,18 @@ test('follow a job to its failed child, and send the signal that it waits for', 
     await expect.poll(() => server.pop('fulfill', workers)).toHaveLength(1);
   });
 });
+
+test('see the values of a running job as they arrive', async ({ page, server }) => {
+  const { partitionId, offset, leaseId } = await startOrder(server);
+  const emit = (run: number, values: string[]) => server.api('emitted', { batches: [{ partitionId, offset, leaseId, step: 'answer', run, batch: 0, values }] });
+  const log = page.locator('#emitted pre');
+  await page.goto('jobs?queue=fulfill');
+  await link(page, /order-4711/).click();
+  await loaded(page);
+  await expect(page.locator('#emitted')).toBeHidden();
+  await emit(1, ['first run']);
+  await expect(log).toHaveText('answer: first run');
+  await emit(2, Array.from({ length: 100 }, (_, i) => `line ${i}`));
+  await expect(log).toHaveText(/^answer: line 0.*line 99$/s);
+  await screenshot(page, 'journal-3-emitted');
+});

@@ -18,6 +18,7 @@ import (
 func newJobCmd() *cobra.Command {
 	return parentCmd("job", "Enqueue, list, show and signal jobs, and cancel, retry or redrive one or many",
 		newJobEnqueueCmd(), newJobListCmd(), newJobRedriveCmd(), newJobRerunCmd(), newJobJournalCmd(), newJobChildrenCmd(), newJobSignalCmd(),
+		newJobEmittedCmd(),
 		jobCmd(client.JobStatus, &cobra.Command{
 			Short: "Show what has become of a job",
 			Long: `Status finds a job by its id, as a worker's log or regent job list shows it, or by
@@ -117,11 +118,13 @@ func isSuspended(job wire.Job) bool {
 	return job.Details != nil && job.Details.Awaiting != nil && job.Details.Postponed
 }
 
+var errUnknownJob = term.NothingToDo("the job was not found; retention may have deleted it")
+
 // withoutEffect returns an error if the state of a job shows that an action did not apply to it.
 func withoutEffect(action client.JobAction, job wire.Job) error {
 	switch state := job.State; {
 	case state == "unknown":
-		return term.NothingToDo("the job was not found; retention may have deleted it")
+		return errUnknownJob
 	case action == client.JobCancel && state == "dead_letter":
 		return term.NothingToDo("the job had already finished, and stays a dead letter because its task has no on_cancel")
 	case action == client.JobCancel && state != "canceled" && state != "canceling":

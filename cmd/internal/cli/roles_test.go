@@ -82,6 +82,7 @@ var commandRoles = []struct{ roles, command string }{
 	{"r", "job status Q-pending"},
 	{"rw", "job status --queue Q-task --partition retrying --id Q-retrying"},
 	{"rw", "job journal --queue Q-task --partition parent --id Q-parent"},
+	{"rw", "job emitted --queue Q-task --partition parent --id Q-parent"},
 	{"rw", "job children --queue Q-task --partition parent --id Q-parent pack"},
 
 	{"w", "job signal --queue Q-task --partition parent --id Q-parent approved 1"},

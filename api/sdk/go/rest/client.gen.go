@@ -2669,6 +2669,9 @@ type FoundJob struct {
 	// Example: orders
 	Queue string `json:"queue"`
 
+	// RecentEmittedAfter The cursor after which its latest 500 emitted items begin. Absent if it has never emitted a value.
+	RecentEmittedAfter *string `json:"recentEmittedAfter,omitempty"`
+
 	// Reference Identifies the job in later calls.
 	Reference string `json:"reference"`
 
@@ -3065,9 +3068,6 @@ type JobDetails struct {
 	// FailedAt The time of the last error of an unfinished job.
 	FailedAt *time.Time `json:"failedAt,omitempty"`
 
-	// HasEmitted Whether it has ever emitted a value.
-	HasEmitted *bool `json:"hasEmitted,omitempty"`
-
 	// HasJournal Whether its journal has any entry, including a signal.
 	HasJournal *bool `json:"hasJournal,omitempty"`
 
@@ -3079,6 +3079,9 @@ type JobDetails struct {
 
 	// Postponed Whether it is retrying because its handler has asked for a later time, and not because it has failed.
 	Postponed *bool `json:"postponed,omitempty"`
+
+	// RecentEmittedAfter The cursor after which its latest 500 emitted items begin. Absent if it has never emitted a value.
+	RecentEmittedAfter *string `json:"recentEmittedAfter,omitempty"`
 
 	// Stack The stack trace of the last failure of an unfinished job or a dead letter.
 	Stack *string `json:"stack,omitempty"`
@@ -4070,6 +4073,9 @@ type ListedJob struct {
 	//
 	// Example: orders
 	Queue string `json:"queue"`
+
+	// RecentEmittedAfter The cursor after which its latest 500 emitted items begin. Absent if it has never emitted a value.
+	RecentEmittedAfter *string `json:"recentEmittedAfter,omitempty"`
 
 	// Reference Identifies the job in later calls.
 	Reference string `json:"reference"`

@@ -276,7 +276,7 @@ var emitScenarios = []stepScenario{
 			}
 			j.replace(calls...)
 			j.enqueue().reaches("gate")
-			c.kill()
+			require.NoError(c, c.worker.Process.Kill())
 			j.expireLease()
 			c.env.startWorker(c.fixture, scriptTask{Name: task, Steps: step != ""})
 			j.ends("completed")

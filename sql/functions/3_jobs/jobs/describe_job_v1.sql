@@ -39,7 +39,7 @@ BEGIN
             SELECT true FROM queen.job_journal e
             WHERE e.partition_id = r_journal.partition_id AND e."offset" = r_journal."offset"
               AND (e."offset" <> -1 OR e.number = r_journal.number) AND e.kind NOT IN ('hook', 'rewind') LIMIT 1),
-        'hasEmitted', (SELECT true FROM queen._emitted_head(r_journal.partition_id, r_journal."offset")),
+        'recentEmittedAfter', (SELECT greatest(head.position - 500, 0)::text FROM queen._emitted_head(r_journal.partition_id, r_journal."offset") head),
         'awaiting', queen._wait_document(queen._awaiting(j)),
         'parent', coalesce(r_message.headers, t.headers, a.headers, d.headers)::json ->> 'regent-parent',
         -- An attempt that a crash or a stop has ended does not count toward the limit.
@@ -47,7 +47,7 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.describe_job_v1(text, text, uuid) IS
 'Returns the task of a job, when it was enqueued, how many attempts it can have, whether it is postponed, the time and '
-'stack trace of its last failure, whether it has a journal or emitted values, what it waits for, and its parent.';
+'stack trace of its last failure, whether it has a journal, what it waits for, its parent, and the cursor of its latest 500 emitted items.';
 
 -- Returns what has the lease, attempts and last error of an unfinished job; see _cursor_at.
 CREATE OR REPLACE FUNCTION queen._job_delivery(p_partition_id uuid, p_group text, p_offset bigint) RETURNS queen.log_consumers

@@ -7,6 +7,7 @@
  */
 
 const refreshMs = 5000;
+const followMs = 1000;
 const resultMs = 10000;
 const root = document.documentElement;
 let resultTimer = 0;
@@ -34,14 +35,21 @@ function reload(panel) {
   panel.dispatchEvent(new Event('refresh'));
 }
 
-/** Reloads the live panels, except where text or rows are selected, those that an outage interrupted, and those that another reveals. */
-function refresh() {
-  if (paused() || document.hidden || dialog()?.open) return;
+const mayRefresh = () => !paused() && !document.hidden && !dialog()?.open;
+
+/** Reloads panels, except where text or rows are selected, or a log is scrolled back. @param {string} selector */
+function reloadUnused(selector) {
   const selection = getSelection();
-  for (const panel of document.querySelectorAll('.body[data-live], .body:has([data-live]), [data-unavailable] > .body')) {
+  for (const panel of document.querySelectorAll(selector)) {
     const selected = selection?.type === 'Range' && selection.containsNode(panel, true);
-    if (!selected && !panel.querySelector('input:checked')) reload(panel);
+    if (!selected && !panel.querySelector('input:checked') && !panel.querySelector('.log')?.scrollTop) reload(panel);
   }
+}
+
+/** Reloads the live panels, those that an outage interrupted, and those that another reveals. */
+function refresh() {
+  if (!mayRefresh()) return;
+  reloadUnused('.body[data-live], .body:has([data-live]), [data-unavailable] > .body');
   for (const marker of document.querySelectorAll('[data-reveal]')) {
     document.querySelectorAll(`#${marker.getAttribute('data-reveal')} > .body:has([data-absent])`).forEach(reload);
   }
@@ -170,4 +178,5 @@ document.addEventListener('DOMContentLoaded', () => {
   announce(document.getElementById('result')?.dataset.result ?? '');
   document.addEventListener('visibilitychange', refresh);
   setInterval(refresh, refreshMs);
+  setInterval(() => mayRefresh() && reloadUnused('.body:has([data-following])'), followMs);
 });

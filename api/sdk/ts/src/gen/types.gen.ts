@@ -1728,6 +1728,10 @@ export type FoundJob = {
      */
     queue: string;
     /**
+     * The cursor after which its latest 500 emitted items begin. Absent if it has never emitted a value.
+     */
+    recentEmittedAfter?: string;
+    /**
      * Identifies the job in later calls.
      */
     reference: string;
@@ -2146,10 +2150,6 @@ export type JobDetails = {
      */
     failedAt?: string;
     /**
-     * Whether it has ever emitted a value.
-     */
-    hasEmitted?: boolean;
-    /**
      * Whether its journal has any entry, including a signal.
      */
     hasJournal?: boolean;
@@ -2165,6 +2165,10 @@ export type JobDetails = {
      * Whether it is retrying because its handler has asked for a later time, and not because it has failed.
      */
     postponed?: boolean;
+    /**
+     * The cursor after which its latest 500 emitted items begin. Absent if it has never emitted a value.
+     */
+    recentEmittedAfter?: string;
     /**
      * The stack trace of the last failure of an unfinished job or a dead letter.
      */
@@ -3233,6 +3237,10 @@ export type ListedJob = {
      * After a redrive, queue, partition and offset are those of the new message.
      */
     queue: string;
+    /**
+     * The cursor after which its latest 500 emitted items begin. Absent if it has never emitted a value.
+     */
+    recentEmittedAfter?: string;
     /**
      * Identifies the job in later calls.
      */

@@ -63,6 +63,8 @@ class FoundJob:
             because it has failed.
         parent (str | Unset): The reference of the job that has spawned it.
         awaiting (JobAwaiting | Unset):
+        recent_emitted_after (str | Unset): The cursor after which its latest 500 emitted items begin. Absent if it has
+            never emitted a value.
     """
 
     attempts: int | None
@@ -99,6 +101,7 @@ class FoundJob:
     postponed: bool | Unset = UNSET
     parent: str | Unset = UNSET
     awaiting: JobAwaiting | Unset = UNSET
+    recent_emitted_after: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -199,6 +202,8 @@ class FoundJob:
         if not isinstance(self.awaiting, Unset):
             awaiting = self.awaiting.to_dict()
 
+        recent_emitted_after = self.recent_emitted_after
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -253,6 +258,8 @@ class FoundJob:
             field_dict["parent"] = parent
         if awaiting is not UNSET:
             field_dict["awaiting"] = awaiting
+        if recent_emitted_after is not UNSET:
+            field_dict["recentEmittedAfter"] = recent_emitted_after
 
         return field_dict
 
@@ -433,6 +440,8 @@ class FoundJob:
         else:
             awaiting = JobAwaiting.from_dict(_awaiting)
 
+        recent_emitted_after = d.pop("recentEmittedAfter", UNSET)
+
         found_job = cls(
             attempts=attempts,
             consumer_group=consumer_group,
@@ -468,6 +477,7 @@ class FoundJob:
             postponed=postponed,
             parent=parent,
             awaiting=awaiting,
+            recent_emitted_after=recent_emitted_after,
         )
 
         found_job.additional_properties = d

@@ -30,7 +30,8 @@ class JobDetails:
         awaiting (JobAwaiting | Unset):
         has_journal (bool | Unset): Whether its journal has any entry, including a signal.
         parent (str | Unset): The reference of the job that has spawned it.
-        has_emitted (bool | Unset): Whether it has ever emitted a value.
+        recent_emitted_after (str | Unset): The cursor after which its latest 500 emitted items begin. Absent if it has
+            never emitted a value.
     """
 
     task: str
@@ -42,7 +43,7 @@ class JobDetails:
     awaiting: JobAwaiting | Unset = UNSET
     has_journal: bool | Unset = UNSET
     parent: str | Unset = UNSET
-    has_emitted: bool | Unset = UNSET
+    recent_emitted_after: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -70,7 +71,7 @@ class JobDetails:
 
         parent = self.parent
 
-        has_emitted = self.has_emitted
+        recent_emitted_after = self.recent_emitted_after
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -95,8 +96,8 @@ class JobDetails:
             field_dict["hasJournal"] = has_journal
         if parent is not UNSET:
             field_dict["parent"] = parent
-        if has_emitted is not UNSET:
-            field_dict["hasEmitted"] = has_emitted
+        if recent_emitted_after is not UNSET:
+            field_dict["recentEmittedAfter"] = recent_emitted_after
 
         return field_dict
 
@@ -138,7 +139,7 @@ class JobDetails:
 
         parent = d.pop("parent", UNSET)
 
-        has_emitted = d.pop("hasEmitted", UNSET)
+        recent_emitted_after = d.pop("recentEmittedAfter", UNSET)
 
         job_details = cls(
             task=task,
@@ -150,7 +151,7 @@ class JobDetails:
             awaiting=awaiting,
             has_journal=has_journal,
             parent=parent,
-            has_emitted=has_emitted,
+            recent_emitted_after=recent_emitted_after,
         )
 
         job_details.additional_properties = d

@@ -55,6 +55,8 @@ class ListedJob:
         postponed (bool | Unset): Whether it is retrying because it waits for a time, a signal or children, and not
             because it has failed.
         parent (str | Unset): The reference of the job that has spawned it.
+        recent_emitted_after (str | Unset): The cursor after which its latest 500 emitted items begin. Absent if it has
+            never emitted a value.
     """
 
     attempts: int | None
@@ -85,6 +87,7 @@ class ListedJob:
     details: JobDetails | Unset = UNSET
     postponed: bool | Unset = UNSET
     parent: str | Unset = UNSET
+    recent_emitted_after: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -169,6 +172,8 @@ class ListedJob:
 
         parent = self.parent
 
+        recent_emitted_after = self.recent_emitted_after
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -216,6 +221,8 @@ class ListedJob:
             field_dict["postponed"] = postponed
         if parent is not UNSET:
             field_dict["parent"] = parent
+        if recent_emitted_after is not UNSET:
+            field_dict["recentEmittedAfter"] = recent_emitted_after
 
         return field_dict
 
@@ -368,6 +375,8 @@ class ListedJob:
 
         parent = d.pop("parent", UNSET)
 
+        recent_emitted_after = d.pop("recentEmittedAfter", UNSET)
+
         listed_job = cls(
             attempts=attempts,
             consumer_group=consumer_group,
@@ -397,6 +406,7 @@ class ListedJob:
             details=details,
             postponed=postponed,
             parent=parent,
+            recent_emitted_after=recent_emitted_after,
         )
 
         listed_job.additional_properties = d
