@@ -90,7 +90,9 @@ var journalHistory = []historyTopic{{
 					count(queen.log_spawn_jobs_v1(p.id, p.at, p.lease, 'parts', 10 * i, false, 'child', array_fill('1'::text, '{10}'),
 						to_jsonb(array_fill('{}'::jsonb, '{10}')), ARRAY(SELECT generate_series(10 * i, 10 * i + 9)::text)))
 				FROM parent p, generate_series(0, %d / 100 * 10 + 1) i`, size.partitions),
-			`VACUUM ANALYZE queen.job_journal, queen.job_children, queen.job_child_keys, queen.job_checks`,
+			fmt.Sprintf(`SELECT count(queen.emit_v1(p.id, p.at, p.lease, '{1}', CASE WHEN i > 0 THEN 'long' ELSE 'short' END))
+				FROM parent p, generate_series(0, %d) i`, size.partitions),
+			`VACUUM ANALYZE queen.job_emitted, queen.job_journal, queen.job_children, queen.job_child_keys, queen.job_checks`,
 		}
 	},
 	calls: []historyCall{
@@ -107,6 +109,12 @@ var journalHistory = []historyTopic{{
 			queen.log_reopen_entry_v1(p.id, p.at, p.lease, 'signal_wait', 'go') FROM parent p`},
 		{name: "log_spawn_jobs_v1", sql: `SELECT queen.log_spawn_jobs_v1(p.id, p.at, p.lease, 'parts', s.items, true, 'child', '{1}', '[{}]', '{new}')
 			FROM parent p, queen.job_spawns s`},
+		{name: "emit_v1", sql: `SELECT queen.emit_v1(p.id, p.at, p.lease, '{1}', step) FROM parent p, unnest('{short,long,new}'::text[]) step`},
+		{name: "log_emit_v1", sql: `SELECT queen.log_emit_v1(json_build_array(json_build_object('partition_id', p.id, 'offset', p.at, 'lease_id', p.lease,
+			'step', 'short', 'run', 1, 'batch', 0, 'items', '[1]', 'sizes', '{1}'))) FROM parent p`},
+		{name: "read_emitted_v1", sql: `SELECT queen.read_emitted_v1(p.reference, '1000000') FROM parent p`},
+		{name: "log_follow_jobs_v1", sql: `SELECT n.* FROM parent p, jsonb_build_object('reference', p.reference, 'wants_values', true, 'after', '1000000',
+				'journal_id', p.id, 'journal_offset', p.at) f, queen.log_follow_jobs_v1(json_build_array(f, f || '{"is_due": true}')) n`},
 		{name: "signal_job_v1", sql: `SELECT queen.signal_job_v1(p.reference, 'go'), queen.log_check_jobs_step_v1() FROM parent p`},
 		{name: "get_journal_v1", sql: `SELECT queen.get_journal_v1(p.reference, p_limit => 3), queen.describe_job_v1(p.reference) FROM parent p`},
 		{name: "list_children_v1", sql: `SELECT queen.list_children_v1(p.reference, 'parts', p_limit => 3),

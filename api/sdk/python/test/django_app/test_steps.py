@@ -13,6 +13,13 @@ for job, name in (plain, "number"), (typed, "more"):
 print(plain.wait().return_value, typed.wait(), job_of(summarize_async.enqueue()).wait().return_value)
 """
 
+_EMITTED_SCRIPT = """
+from pipeline.tasks import spell, spell_in_steps
+from regent.django import job_of
+
+print("letters", [item.value for task in (spell, spell_in_steps) for item in job_of(task.enqueue("ab")).emitted()])
+"""
+
 
 class StepsTest(ProjectTest):
     directory = HERE / "project"
@@ -23,12 +30,13 @@ class StepsTest(ProjectTest):
         self.settings["INSTALLED_APPS"] = [*apps, "regent.django", "shop", "pipeline"]
 
     def test_the_test_runner(self) -> None:
-        self.assertIn("Ran 23 tests", self.manage("test", "pipeline.cases"))
+        self.assertIn("Ran 25 tests", self.manage("test", "pipeline.cases"))
 
     def test_a_worker(self) -> None:
         self.manage("migrate")
         self.start("manage.py", "regent_worker")
         output = self.manage("shell", "-c", _SCRIPT)
         self.assertRegex(output, r"\[1.0, 0.5, 0.25] 15 \[1.0, 0.5, .the output of child 0 of 'large' is lost")
+        self.assertIn("letters ['a', 'b', 'a', 'b']", self.manage("shell", "-c", _EMITTED_SCRIPT))
         self.assertEqual(self.sql("SELECT text FROM shop_note ORDER BY text"), ["from a migration", "plain", "typed"])
         self.assertNotIn("Traceback", self.log())

@@ -47,6 +47,13 @@ class InDatabase(TestCase):
                 job_of(result).send_signal("go")
                 self.assertEqual(self.finished(result).return_value, answers)
 
+    def test_emitted_values(self) -> None:
+        for task, steps in (tasks.spell, [None, None]), (tasks.spell_in_steps, ["a", "b"]):
+            job = job_of(self.finished(task.enqueue("ab")))
+            items = list(job.emitted())
+            self.assertEqual([(item.step, item.value) for item in items], list(zip(steps, "ab", strict=True)))
+            self.assertEqual(list(job.emitted(after=items[0].cursor)), items[1:])
+
     def test_a_failed_child(self) -> None:
         result = tasks.summarize.enqueue("a")
         job_of(result).send_signal("number", 0)

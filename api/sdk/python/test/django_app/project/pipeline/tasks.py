@@ -1,5 +1,6 @@
 """Tasks with steps, of both kinds."""
 
+import functools
 from collections.abc import Iterator
 from datetime import timedelta
 from typing import Any
@@ -58,6 +59,19 @@ async def summarize_async() -> list[Any]:
 def nap() -> str:
     regent.sleep("nap", HOUR)
     return str(regent.wait_for_signal("never", timeout=HOUR))
+
+
+@task
+def spell(word: str) -> None:
+    for letter in word:
+        regent.emit(letter)
+
+
+@task
+@options(steps=True)
+async def spell_in_steps(word: str) -> None:
+    for letter in word:
+        await regent.astep(letter, functools.partial(regent.emit, letter))
 
 
 IS_DEPLOYED = False
