@@ -42,7 +42,7 @@ from ._tasks._job import AsyncJobHandle, JobFailed, JobHandle, JobStatus, NoOutp
 from ._core._journal_errors import ChildFailed, ChildTimeout, SignalTimeout, StepFailed, Suspended
 from ._operations._journal import JournalEntry
 from ._tasks._children import AsyncChild, AsyncChildren, Child, ChildOutcome, Children
-from ._operations._emitted import EmittedItem
+from ._operations._emitted import EmittedItem, flush_emitted
 from ._tasks._emit import emit
 from ._tasks._journal_patch import apatched, patched
 from ._tasks._journal_step import astep, step, step_key
@@ -62,6 +62,7 @@ from .rest.models.configure_options import ConfigureOptions
 from .rest.models.job import Job
 from .rest.models.popped_message import PoppedMessage
 from .rest.models.push_result import PushResult
+from .rest.models.transaction_result import TransactionResult
 
 __all__ = [
     "AsyncRegent", "Batcher", "DeadLetter", "Item", "LeaseLost", "Message", "PoppedMessage", "Pushed", "Regent",
@@ -358,7 +359,11 @@ class Regent:
     apatched = staticmethod(apatched)
     emit = staticmethod(emit)
 
-    commit = _transaction.commit
+    def commit(self, transaction: Transaction) -> list[TransactionResult]:
+        """Commit all operations, or raise RolledBack. Results are ordered: pushes and acks, then keys, then timers."""
+        flush_emitted(*transaction._acked)
+        return _exchange.run(self, _transaction.commit(self, transaction))
+
     set_output = _exchange.blocking(_output.set_output)
     job_status = _exchange.blocking(_jobs.status)
     cancel_job = _exchange.blocking(_jobs.cancel)

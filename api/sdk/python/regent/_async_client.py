@@ -11,6 +11,7 @@ from ._core._middleware import HandlerMiddleware, Middleware, PushMiddleware
 from ._core._types import ErrorHook, Handler, Item, Message
 from ._embedding._embed import URL, ChildTransport, ClientOptions
 from ._operations import _jobs, _output, _shared_push
+from ._operations._emitted import flush_emitted_async
 from ._operations._kv import AsyncKV
 from ._operations._periodic import AsyncSchedules
 from ._operations._queues import AsyncQueue
@@ -29,6 +30,7 @@ from ._tasks._kinds import AsyncArgumentTask, AsyncTask
 from ._tasks._options import TaskOptions
 from ._tasks._query import AsyncJobs, Scope
 from ._tasks._task import BaseTask, define
+from ._transaction import Transaction
 from ._transport import _clients
 from ._transport._requests import Requests
 from ._worker._calls import Calls
@@ -36,6 +38,7 @@ from ._worker._current_job import current_job
 from ._worker._options import ConsumeOptions, Options, WorkOptions
 from ._worker._worker import Worker, canceled, job_canceled
 from .rest.models.push_result import PushResult
+from .rest.models.transaction_result import TransactionResult
 
 
 class AsyncRegent:
@@ -279,7 +282,11 @@ class AsyncRegent:
     apatched = staticmethod(apatched)
     emit = staticmethod(emit)
 
-    commit = _transaction.commit_async
+    async def commit(self, transaction: Transaction) -> list[TransactionResult]:
+        """Commit all operations, or raise RolledBack. Results are ordered: pushes and acks, then keys, then timers."""
+        await flush_emitted_async(*transaction._acked)
+        return await _exchange.run_async(self, _transaction.commit(self, transaction))
+
     set_output = _exchange.awaitable(_output.set_output)
     job_status = _exchange.awaitable(_jobs.status)
     cancel_job = _exchange.awaitable(_jobs.cancel)

@@ -5,11 +5,10 @@ from datetime import datetime
 from typing import Any, Self
 
 from ._core._encoding import to_text
-from ._core._exchange import Caller, Exchange, Request, members, run, run_async
+from ._core._exchange import Caller, Exchange, Request, members
 from ._core._headers import with_middleware
 from ._core._items import encode_items, timer_headers
 from ._core._types import Item, Message, Priority, RolledBack, stored_id
-from ._operations._emitted import flush_emitted, flush_emitted_async
 from ._operations._kv import expiry, numbers
 from ._operations._output import request_reservation
 from ._operations._timers import schedule_operation
@@ -90,19 +89,7 @@ class Transaction:
         return self
 
 
-def commit(self: Caller, transaction: Transaction) -> list[TransactionResult]:
-    """Commit all operations, or raise RolledBack. Results are ordered: pushes and acks, then keys, then timers."""
-    flush_emitted(*transaction._acked)
-    return run(self, _commit(self, transaction))
-
-
-async def commit_async(self: Caller, transaction: Transaction) -> list[TransactionResult]:
-    """Commit all operations, or raise RolledBack. Results are ordered: pushes and acks, then keys, then timers."""
-    await flush_emitted_async(*transaction._acked)
-    return await run_async(self, _commit(self, transaction))
-
-
-def _commit(self: Caller, transaction: Transaction) -> Exchange[list[TransactionResult]]:
+def commit(self: Caller, transaction: Transaction) -> Exchange[list[TransactionResult]]:
     body = transaction._body
     operations = [op | {"items": list(map(dict, op["items"]))} if "items" in op else op for op in body["operations"]]
     timers = list(map(dict, body["timers"]))

@@ -144,6 +144,7 @@ class AsyncDatabaseTransaction(_Within):
     set_output = _awaitable(_set_output)
 
     async def ack(self, message: Message) -> None:
+        """Do the same as DatabaseTransaction.ack."""
         await flush_emitted_async(message.info)
         await drive_async(_ack(message), self._execute)
 
