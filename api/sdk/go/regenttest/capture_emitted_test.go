@@ -18,12 +18,10 @@ func readEmitted(t *testing.T, job *regent.Job[regent.NoOutput], after string) (
 	for item, err := range job.Emitted(t.Context(), after) {
 		require.NoError(t, err)
 		notice := map[bool]string{true: "retracted"}[item.Retracted] + map[bool]string{true: "truncated"}[item.Truncated]
-		items, cursor = append(items, fmt.Sprintf("%s:%.5s%s", item.Step, item.Value, notice)), item.Cursor
+		items, cursor = append(items, fmt.Sprintf("%s:%.5s%s", item.Step, string(item.Value), notice)), item.Cursor
 	}
 	return items, cursor
 }
-
-var ignoringErrors = regenttest.RunOptions{OnError: func(error) {}}
 
 func TestCaptureRetractsTheValuesOfAnEarlierRun(t *testing.T) {
 	t.Parallel()
