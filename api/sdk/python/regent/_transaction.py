@@ -90,7 +90,6 @@ class Transaction:
 
 
 def commit(self: Caller, transaction: Transaction) -> Exchange[list[TransactionResult]]:
-    """Commit all operations, or raise RolledBack. Results are ordered: pushes and acks, then keys, then timers."""
     body = transaction._body
     operations = [op | {"items": list(map(dict, op["items"]))} if "items" in op else op for op in body["operations"]]
     timers = list(map(dict, body["timers"]))
