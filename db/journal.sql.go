@@ -88,6 +88,37 @@ func (q *Queries) CheckJobsStep(ctx context.Context, maxRows int32) (StepRow, er
 	return i, err
 }
 
+const endMailbox = `-- name: EndMailbox :one
+SELECT queen.log_end_mailbox_v1(
+    p_partition_id => $1::uuid,
+    p_offset => $2::bigint,
+    p_lease_id => $3::text,
+    p_group => $4::text,
+    p_tenant_id => $5::uuid)
+`
+
+type EndMailboxParams struct {
+	PartitionID   uuid.UUID
+	MessageOffset int64
+	LeaseID       string
+	ConsumerGroup *string
+	TenantID      uuid.UUID
+}
+
+// EndMailbox closes the mailbox of a leased job whose function has returned, and counts the unread values.
+func (q *Queries) EndMailbox(ctx context.Context, arg EndMailboxParams) ([]byte, error) {
+	row := q.db.QueryRow(ctx, endMailbox,
+		arg.PartitionID,
+		arg.MessageOffset,
+		arg.LeaseID,
+		arg.ConsumerGroup,
+		arg.TenantID,
+	)
+	var log_end_mailbox_v1 []byte
+	err := row.Scan(&log_end_mailbox_v1)
+	return log_end_mailbox_v1, err
+}
+
 const getJournal = `-- name: GetJournal :one
 SELECT queen.get_journal_v1(
     p_reference => $1::text,
@@ -304,6 +335,34 @@ func (q *Queries) ReopenEntry(ctx context.Context, arg ReopenEntryParams) error 
 		arg.TenantID,
 	)
 	return err
+}
+
+const sendToJob = `-- name: SendToJob :one
+SELECT queen.send_to_job_v1(
+    p_reference => $1::text,
+    p_value => $2::json,
+    p_id => $3::text,
+    p_tenant_id => $4::uuid)
+`
+
+type SendToJobParams struct {
+	Reference string
+	Value     []byte
+	ID        string
+	TenantID  *uuid.UUID
+}
+
+// SendToJob adds a value to the mailbox of a job, and reports whether it is a duplicate.
+func (q *Queries) SendToJob(ctx context.Context, arg SendToJobParams) (bool, error) {
+	row := q.db.QueryRow(ctx, sendToJob,
+		arg.Reference,
+		arg.Value,
+		arg.ID,
+		arg.TenantID,
+	)
+	var send_to_job_v1 bool
+	err := row.Scan(&send_to_job_v1)
+	return send_to_job_v1, err
 }
 
 const signalJob = `-- name: SignalJob :one

@@ -131,6 +131,8 @@ type Querier interface {
 	// Doctor checks the installation and returns one row per finding, most severe first, with statements that fix
 	// it.
 	Doctor(ctx context.Context, sizeBytes int64) ([]DoctorRow, error)
+	// EndMailbox closes the mailbox of a leased job whose function has returned, and counts the unread values.
+	EndMailbox(ctx context.Context, arg EndMailboxParams) ([]byte, error)
 	// EnqueueTaskJob stores a job with the rules of its task.
 	EnqueueTaskJob(ctx context.Context, arg EnqueueTaskJobParams) (EnqueuedJobV2, error)
 	// EnsureJobQueue creates a queue with the defaults for jobs and Definition, a JSON object. It returns false if the queue exists.
@@ -607,6 +609,8 @@ type Querier interface {
 	// SeekGroupInSteps moves a consumer group to an offset, to a timestamp, or to the end of a queue or partition. It
 	// leaves a large seek to ContinueGroupReset.
 	SeekGroupInSteps(ctx context.Context, arg SeekGroupInStepsParams) ([]byte, error)
+	// SendToJob adds a value to the mailbox of a job, and reports whether it is a duplicate.
+	SendToJob(ctx context.Context, arg SendToJobParams) (bool, error)
 	// SetGroupControls merges Controls, a JSON object, into those of a group, and returns the result.
 	SetGroupControls(ctx context.Context, arg SetGroupControlsParams) ([]byte, error)
 	// SetKVSwitches changes the switches for all servers; a null argument leaves its switch unchanged.

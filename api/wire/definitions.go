@@ -30,6 +30,7 @@ type JobRules struct {
 	Priority       *string `json:"priority,omitempty" nullable:"true" doc:"high, normal or low. A job with a partition does not get it." example:"high"`
 	ExpiresMs      *int64  `json:"expiresMs,omitempty" nullable:"true" minimum:"1" doc:"Cancels a job unless it starts within this time after it is due." example:"300000"`
 	OnCancel       bool    `json:"onCancel,omitempty" doc:"The task has the hook on_cancel, so a job that has been delivered stays canceling until that has run."`
+	Mailbox        bool    `json:"mailbox,omitempty" doc:"Each job has a mailbox, which its worker closes before it completes the job."`
 
 	Parameters json.RawMessage `json:"parameters,omitempty" doc:"Describes the function of a Python task, so that each call has one stored form."`
 }

@@ -48,6 +48,8 @@ type JobDetails struct {
 	HasJournal bool         `json:"hasJournal,omitempty" doc:"Whether its journal has any entry, including a signal."`
 	Awaiting   *JobAwaiting `json:"awaiting,omitempty" doc:"What an unfinished job with steps waits for."`
 	Parent     string       `json:"parent,omitempty" doc:"The reference of the job that has spawned it."`
+
+	AcceptsValues bool `json:"acceptsValues,omitempty" doc:"Whether it has a mailbox that is open."`
 }
 
 // Waits reports whether a job is still to run, but does not run now.

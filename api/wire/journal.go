@@ -7,12 +7,12 @@ import (
 
 // JournalEntry is a step, wait, signal, spawn or patch of a job. Its kind, name and number identify it.
 type JournalEntry struct {
-	Kind      string          `json:"kind" doc:"One of step, sleep, signal, signal_wait, spawn, child_wait and patch. Later releases may add others." example:"step"`
+	Kind      string          `json:"kind" doc:"One of step, sleep, signal, signal_wait, spawn, child_wait, patch, mailbox_value, mailbox_wait and mailbox_close. Later releases may add others." example:"step"`
 	Name      string          `json:"name" example:"charge"`
-	Number    int32           `json:"number" doc:"Counts from 0 the waits for the same signal or children. It is 0 for the other kinds."`
+	Number    int32           `json:"number" doc:"Counts from 0 the waits for the same signal or children, or for a value under the same name. It is 0 for the other kinds."`
 	Call      int32           `json:"call,omitempty" doc:"Orders the steps, waits and spawns as the job's function has called them. A signal has none, and a patch has that of the call before it, if any."`
-	State     string          `json:"state" doc:"One of completed, retrying and failed (a step), waiting, timed_out (a wait) and started (a spawn that has not read all of its items)." example:"completed"`
-	Value     json.RawMessage `json:"value,omitempty" doc:"The result of a step, the value of a signal or the answer of a patch. A completed child_wait has an object with the numbers completed and failed, and the task of the children."`
+	State     string          `json:"state" doc:"One of completed, retrying and failed (a step), waiting, timed_out (a wait) and started (a spawn that has not read all of its items). A mailbox_value is unread, received, or returned by mailbox_close." example:"completed"`
+	Value     json.RawMessage `json:"value,omitempty" doc:"The result of a step, the value of a signal or the answer of a patch. A mailbox_value, whose name is its id, and the wait that has received it have that value; a mailbox_close has the number of values that it has returned. A completed child_wait has an object with the numbers completed and failed, and the task of the children."`
 	Encrypted bool            `json:"encrypted,omitempty" doc:"The value is still encrypted, because this server lacks its key. The routes for workers return 503 instead."`
 	Error     *string         `json:"error,omitempty" doc:"The latest error of a step, or for a child_wait that of the first child that has failed."`
 	ErrorType *string         `json:"errorType,omitempty" doc:"The name of the type of a step's error." example:"TimeoutError"`
@@ -23,6 +23,8 @@ type JournalEntry struct {
 	Children  *ChildCounts    `json:"children,omitempty" doc:"Only for a spawn, and only when the journal is read by the job's reference."`
 
 	Outputs []json.RawMessage `json:"outputs,omitempty" doc:"Only for a worker, and only if a child_wait has few and small outputs: those of all its children, in order."`
+
+	Returned []MailboxValue `json:"returned,omitempty" doc:"Only for a worker: the values that a mailbox_close returns, in order."`
 }
 
 // ChildCounts counts the children of a spawn.
@@ -175,9 +177,9 @@ type SpawnResponse struct {
 // AwaitRequest begins a wait, or asks how it has ended. It also asks for the answer of a patch.
 type AwaitRequest struct {
 	JobLease
-	Kind      string     `json:"kind" enum:"sleep,signal_wait,child_wait,patch"`
-	Name      string     `json:"name" doc:"The name of the sleep, signal, spawn or patch." example:"approved"`
-	Number    int32      `json:"number,omitempty" minimum:"0" doc:"How often the job's function has already waited for this signal or these children."`
+	Kind      string     `json:"kind" enum:"sleep,signal_wait,child_wait,patch,mailbox_wait,mailbox_close"`
+	Name      string     `json:"name" doc:"The name of the sleep, signal, spawn, patch or mailbox_wait. That of a mailbox_close is close_mailbox." example:"approved"`
+	Number    int32      `json:"number,omitempty" minimum:"0" doc:"How often the job's function has already waited for this signal or these children, or for a value under this name."`
 	Call      int32      `json:"call,omitempty" minimum:"0" doc:"One more than the highest call among the entries that this run has reached. By default, the entry follows all others. A patch needs it, and leaves the number to the next call."`
 	TimeoutMs *int64     `json:"timeoutMs,omitempty" nullable:"true" minimum:"0" doc:"The duration of a sleep, or the timeout of another wait. Only the request that begins the wait counts."`
 	Until     *time.Time `json:"until,omitempty" nullable:"true" doc:"Instead of timeoutMs."`
@@ -194,14 +196,14 @@ type AwaitResponse struct {
 // ReopenRequest names an entry whose failure ends the run of a job.
 type ReopenRequest struct {
 	JobLease
-	Kind   string `json:"kind" enum:"step,signal_wait,child_wait"`
+	Kind   string `json:"kind" enum:"step,signal_wait,child_wait,mailbox_wait"`
 	Name   string `json:"name" example:"approved"`
 	Number int32  `json:"number,omitempty" minimum:"0"`
 }
 
 // JobAwaiting is the wait that a job has begun and not yet seen end.
 type JobAwaiting struct {
-	Kind  string     `json:"kind" doc:"One of sleep, signal_wait and child_wait." example:"signal_wait"`
+	Kind  string     `json:"kind" doc:"One of sleep, signal_wait, mailbox_wait and child_wait." example:"signal_wait"`
 	Name  string     `json:"name" example:"approved"`
 	Until *time.Time `json:"until,omitempty" doc:"When the sleep ends, or the wait times out."`
 }

@@ -48,5 +48,5 @@ type PoppedMessage struct {
 	Handling        string    `json:"handling,omitempty" doc:"With separateLeases, on the first message of a lease. singly: the batch has failed as a whole, so handle its messages one at a time. alone: the message may have crashed a consumer; see isolateCrashes."`
 	Unordered       bool      `json:"unordered,omitempty" doc:"The queue is unordered, so an acknowledgment needs the leaseId and affects no other message, unless it is completed with an offset."`
 	LastAttempt     bool      `json:"lastAttempt,omitempty" doc:"Only on the queue of a task: the message has no retry left, so a failure ends it."`
-	HasJournal      bool      `json:"hasJournal,omitempty" doc:"The job has recorded a step, wait or spawn, so code without steps must not run it."`
+	HasJournal      bool      `json:"hasJournal,omitempty" doc:"The job has recorded a step, wait or spawn, or has a value in its mailbox, so code without steps must not run it."`
 }

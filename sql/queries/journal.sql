@@ -133,3 +133,20 @@ SELECT queen.log_preview_cancellation_v1(
     p_reference => @reference::text,
     p_group => sqlc.narg('consumer_group')::text,
     p_tenant_id => sqlc.narg('tenant_id')::uuid)::json AS result;
+
+-- name: SendToJob :one
+-- SendToJob adds a value to the mailbox of a job, and reports whether it is a duplicate.
+SELECT queen.send_to_job_v1(
+    p_reference => @reference::text,
+    p_value => @value::json,
+    p_id => @id::text,
+    p_tenant_id => sqlc.narg('tenant_id')::uuid);
+
+-- name: EndMailbox :one
+-- EndMailbox closes the mailbox of a leased job whose function has returned, and counts the unread values.
+SELECT queen.log_end_mailbox_v1(
+    p_partition_id => @partition_id::uuid,
+    p_offset => @message_offset::bigint,
+    p_lease_id => @lease_id::text,
+    p_group => sqlc.narg('consumer_group')::text,
+    p_tenant_id => @tenant_id::uuid);

@@ -29,6 +29,7 @@ func (c Config) valueLimits() map[string]valueLimit {
 	return map[string]valueLimit{
 		"apply-journal-calls": {"value", maxJournalValue},
 		"record-result":       {"value", maxJournalValue},
+		"send-to-job":         {"value", maxJournalValue},
 		"signal-job":          {"value", maxJournalValue},
 		"set-output":          {"output", consume.MaxOutput},
 		"set-progress":        {"progress", consume.MaxOutput},

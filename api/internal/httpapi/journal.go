@@ -65,6 +65,7 @@ func (h *journalHandler) register(api *router) {
 		RequestBody: requiredBody("The signal.", wire.SignalRequest{Name: "approved", Value: json.RawMessage(`{"by":"accounting"}`)}),
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.SignalResponse](api, "The job has the signal.", wire.SignalResponse{})},
 	}, h.signal)
+	h.registerMailbox(api)
 	route(api, auth.ReadOnly, huma.Operation{
 		OperationID: "get-journal", Method: http.MethodGet, Path: one + "/journal", Tags: tags, Errors: []int{http.StatusNotFound},
 		Summary:     "List the steps, waits, signals and spawns of a job",

@@ -63,9 +63,10 @@ func (h *journalWorkerHandler) register(api *router) {
 		"If an earlier lease has not finished the spawn, each of its children stands for one equal item of this lease.",
 		wire.SpawnRequest{JobLease: lease, Name: "pages", Queue: "pages", Last: true, Jobs: []wire.NewJob{{Payload: json.RawMessage(`{"page":1}`)}}},
 		jsonReply[wire.SpawnResponse](api, "Each item has its child.", wire.SpawnResponse{})), h.spawn)
-	route(api, auth.ReadWrite, operation("await-entry", "await", "Wait for a time, a signal or children, or record a patch",
+	route(api, auth.ReadWrite, operation("await-entry", "await", "Wait for a time, a signal, a value or children, record a patch, or close the mailbox",
 		"It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. "+
-			"A patch completes at once. Its value is false if the job already had a step, wait or spawn from call on when it first asked, and otherwise true.",
+			"A patch completes at once. Its value is false if the job already had a step, wait or spawn from call on when it first asked, and otherwise true. "+
+			"A mailbox_wait receives the next value of the mailbox. A mailbox_close completes at once, and returns the unread values.",
 		wire.AwaitRequest{JobLease: lease, Kind: "signal_wait", Name: "approved", TimeoutMs: new(int64(3600000))},
 		jsonReply[wire.AwaitResponse](api, "The wait.", wire.AwaitResponse{PostponeMs: 3600000,
 			Entry: wire.JournalEntry{Kind: "signal_wait", Name: "approved", State: "waiting", CreatedAt: exampleStep.CreatedAt}})), h.await)
@@ -73,6 +74,10 @@ func (h *journalWorkerHandler) register(api *router) {
 		"A worker sends it for each failure that the job's function has received since its last step or spawn began, before it "+
 			"fails the job. The mark lasts until the journal is opened again.",
 		wire.ReopenRequest{JobLease: lease, Kind: "child_wait", Name: "pages"}, nil), h.reopen)
+	route(api, auth.ReadWrite, operation("end-mailbox", "end-mailbox", "Close the mailbox of a job whose function has returned",
+		"A worker sends it before it completes a job of a task with a mailbox, unless the function has closed that. "+
+			"If values are unread, it must make the job a dead letter instead.",
+		lease, jsonReply[wire.EndMailboxResponse](api, "The mailbox is closed.", wire.EndMailboxResponse{})), h.endMailbox)
 }
 
 // checkJournalCall checks a lease and the name of an entry, and returns the lease's partition and group.
@@ -86,7 +91,7 @@ func checkJournalCall(lease wire.JobLease, name string) (partition uuid.UUID, gr
 	return partition, codec.NilIfEmpty(codec.Deref(lease.ConsumerGroup)), nil
 }
 
-// openEntry decrypts the value, error or outputs of an entry, which may be nil. A worker must never replay an envelope.
+// openEntry decrypts the values, error or outputs of an entry, which may be nil. A worker must never replay an envelope.
 func (h *journalWorkerHandler) openEntry(ctx context.Context, entry *wire.JournalEntry) error {
 	if entry == nil {
 		return nil
@@ -95,6 +100,12 @@ func (h *journalWorkerHandler) openEntry(ctx context.Context, entry *wire.Journa
 	openResult(cipher, &entry.Value, entry.Error, &entry.Encrypted)
 	if entry.Encrypted {
 		return errUnreadableJournal
+	}
+	for i := range entry.Returned {
+		returned := &entry.Returned[i]
+		if openResult(cipher, &returned.Value, nil, &returned.Encrypted); returned.Encrypted {
+			return errUnreadableJournal
+		}
 	}
 	for i, output := range entry.Outputs {
 		text, isReadable := cipher.TryDecrypt(string(output))

@@ -4,7 +4,7 @@ WITH subject (place, precedence, title, pattern) AS (
     VALUES
         (1, 1, 'Everyday functions', '^(enqueue|enqueue_many|get_job|explain_job|(cancel|retry|redrive)_jobs?|rerun_jobs|(configure|pause|resume)_queue|'
             'set_group_controls|push|pop|ack_lease|read|seek_consumer_group|doctor|run_maintenance)_v'),
-        (2, 7, 'Jobs', 'job|^(reference|set_output|set_progress|record_result|begin_step|finish_step|get_journal|list_children|log_(call_journals|open_journal|record_result|await_entry|reopen_entry))_'),
+        (2, 7, 'Jobs', 'job|^(reference|set_output|set_progress|record_result|begin_step|finish_step|get_journal|list_children|log_(call_journals|open_journal|record_result|await_entry|end_mailbox|reopen_entry))_'),
         (3, 6, 'Tasks and workers', 'task_|definition|job_queue|list_workers'),
         (4, 4, 'Timers and schedules', 'timer|schedule|cron'),
         (5, 11, 'Messages', '^(push|pop|n?ack)_|message|trace|get_latest|partitions_changed|check_unencrypted'),

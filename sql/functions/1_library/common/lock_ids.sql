@@ -131,7 +131,8 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT uuid_hash_extended(p_partition_id, p_offset)
 $$;
 
--- Shows that a transaction may add to a journal. It is held in shared mode, except by a patch, and tested with _is_journal_in_use.
+-- Shows that a transaction may add to a journal. It is held in shared mode, except by a patch and to close a mailbox, and tested
+-- with _is_journal_in_use.
 CREATE OR REPLACE FUNCTION queen._journal_lock(p_partition_id uuid, p_offset bigint) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT hashint8extended(p_offset, uuid_hash_extended(p_partition_id, -96))

@@ -68,7 +68,7 @@ BEGIN
               AND x.consumer_group = p_group
             UNION ALL
             SELECT queen._just(e."offset") FROM queen.job_journal e
-            WHERE e.partition_id = p_partition_id AND e."offset" BETWEEN v_from AND v_to AND e.kind <> 'signal'
+            WHERE e.partition_id = p_partition_id AND e."offset" BETWEEN v_from AND v_to AND NOT queen._is_sent(e.kind)
         ) delivered (offsets));
 END $$;
 

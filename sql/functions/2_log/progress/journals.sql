@@ -1,5 +1,11 @@
 -- What deliveries have to do with the journals of 3_jobs/journal.
 
+-- Reports whether the entries of a kind are sent to a job, and are thus no calls of its function. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._is_sent(p_kind text) RETURNS boolean
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT p_kind COLLATE "C" IN ('signal', 'mailbox_value')
+$$;
+
 -- Reports whether a redrive continues a job. That of another group which reads a task only copies its message. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._continues_job(p_origin_partition_id uuid, p_group text) RETURNS boolean
 LANGUAGE sql STABLE AS $$
@@ -29,7 +35,7 @@ BEGIN
     RETURN r;
 END $$;
 
--- Returns the offsets of a slice whose jobs have recorded a step, wait or spawn, or NULL.
+-- Returns the offsets of a slice whose jobs have recorded a step, wait or spawn or have a value in their mailbox, or NULL.
 CREATE OR REPLACE FUNCTION queen._journaled_offsets(r_slice queen.slice_row) RETURNS bigint[]
 LANGUAGE plpgsql STABLE AS $$
 BEGIN

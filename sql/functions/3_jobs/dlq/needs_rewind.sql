@@ -28,7 +28,8 @@ BEGIN
         count(*) FILTER (WHERE e.kind = 'step' AND e.state = 'started') AS committed, count(*) FILTER (WHERE e.reopened) AS marked,
         count(*) FILTER (WHERE queen._is_failure(e)) AS failures
     INTO r FROM queen.job_journal e
-    WHERE v_is_own AND e.partition_id = k.partition_id AND e."offset" = k."offset" AND e.kind NOT IN ('signal', 'hook', 'rewind');
+    WHERE v_is_own AND e.partition_id = k.partition_id AND e."offset" = k."offset" AND NOT queen._is_sent(e.kind)
+      AND e.kind NOT IN ('hook', 'rewind', 'mailbox_end');
     IF p_from_step IS NOT NULL AND r.named = 0 THEN
         RETURN format('it has no step, wait or spawn %s', to_json(p_from_step));
     ELSIF p_from_step IS NULL AND r.committed > 0 THEN
@@ -40,7 +41,7 @@ BEGIN
             'redrive it with fromStep (--from-step), from the first step that it has undone';
     ELSIF NOT EXISTS (
         SELECT FROM unnest(queen._entries_to_forget(k.partition_id, k."offset", p_from_step)) e
-        WHERE queen._is_failure(e) OR r.failures = 0 AND e.kind = 'signal_wait') THEN -- its signal may have had the wrong type
+        WHERE queen._is_failure(e) OR r.failures = 0 AND e.kind IN ('signal_wait', 'mailbox_wait')) THEN -- a value had the wrong type
         RETURN format('it would fail again, because its failure precedes %s; redrive it from an earlier step', to_json(p_from_step));
     END IF;
     RETURN NULL;

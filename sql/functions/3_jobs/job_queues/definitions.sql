@@ -43,7 +43,8 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._check_job_rules(p_rules jsonb) RETURNS void
 LANGUAGE plpgsql VOLATILE STRICT AS $$
 BEGIN
-    PERFORM queen._check_members(p_rules, 'jobs', 'jobs.', '{expiresMs,needsPartition,needsUniqueKey,onCancel,parameters,priority,unique}', '{}');
+    PERFORM queen._check_members(p_rules, 'jobs', 'jobs.',
+        '{expiresMs,mailbox,needsPartition,needsUniqueKey,onCancel,parameters,priority,unique}', '{}');
     PERFORM queen._check_parameters(nullif(p_rules -> 'parameters', 'null'));
     PERFORM queen._raise('QN400', format('jobs.%s must be %s', m.key, CASE m.key WHEN 'priority' THEN 'high, normal or low'
         WHEN 'expiresMs' THEN 'a positive whole number' ELSE 'true or false' END), 'jobs.' || m.key)

@@ -15,12 +15,12 @@ DECLARE
 BEGIN
     IF p_kind = 'message' THEN
         v_queues := ARRAY[p_target];
-    ELSIF p_kind = 'signal' THEN -- a redrive may have moved the job to another queue
+    ELSIF p_kind IN ('signal', 'mailbox entry') THEN -- a redrive may have moved the job to another queue
         v_queues := ARRAY[(queen._job_status(v_tenant, p_target, NULL)).queue, (queen._parse_reference(p_target)).queue];
     ELSIF p_kind IN ('output', 'step') AND p_target COLLATE "C" ~* '^([0-9a-f]{4}-?){7}[0-9a-f]{4}$' THEN
         v_partitions := ARRAY[p_target::uuid];
     ELSE
-        PERFORM queen._raise('QN400', 'p_kind must be message or signal, or else output or step with the id of a partition', 'p_kind');
+        PERFORM queen._raise('QN400', 'p_kind must be message, signal or mailbox entry, or else output or step with the id of a partition', 'p_kind');
     END IF;
     PERFORM queen._raise(CASE p_kind WHEN 'step' THEN 'QN400' ELSE 'QN409' END, CASE p_kind
         WHEN 'message' THEN 'the queue is encrypted: send its messages and jobs over HTTP, not in a transaction'
@@ -31,4 +31,5 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.check_unencrypted_v1(text, text) IS
 'Returns true, or fails if a queue is encrypted. Call it before you send a value that must stay out of PostgreSQL''s log. p_kind is '
-'message with the name of a queue as p_target, signal with the reference of a job, or output or step with the id of its partition.';
+'message with the name of a queue as p_target, signal or mailbox entry with the reference of a job, '
+'or output or step with the id of its partition.';

@@ -38,7 +38,8 @@ BEGIN
         'hasJournal', (
             SELECT true FROM queen.job_journal e
             WHERE e.partition_id = r_journal.partition_id AND e."offset" = r_journal."offset"
-              AND (e."offset" <> -1 OR e.number = r_journal.number) AND e.kind NOT IN ('hook', 'rewind') LIMIT 1),
+              AND (e."offset" <> -1 OR e.number = r_journal.number) AND e.kind NOT IN ('hook', 'rewind', 'mailbox_end') LIMIT 1),
+        'acceptsValues', nullif(queen._mailbox_refusal(v_tenant, j, r_journal) IS NULL, false),
         'awaiting', queen._wait_document(queen._awaiting(j)),
         'parent', coalesce(r_message.headers, t.headers, a.headers, d.headers)::json ->> 'regent-parent',
         -- An attempt that a crash or a stop has ended does not count toward the limit.

@@ -109,9 +109,7 @@ $$;
 CREATE OR REPLACE FUNCTION queen._close_journal(p_partition_id uuid, p_offset bigint) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    INSERT INTO queen.job_journal (partition_id, "offset", created_at, number, position, total_bytes, encrypted, reopened, kind, name, state)
-    VALUES (p_partition_id, p_offset, clock_timestamp(), 0, 0, 0, false, false, 'hook', 'on_cancel', 'started')
-    ON CONFLICT DO NOTHING;
+    PERFORM queen._add_unlisted_entry(p_partition_id, p_offset, 'hook', 'on_cancel');
 END $$;
 
 /*

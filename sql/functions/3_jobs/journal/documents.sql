@@ -24,15 +24,18 @@ LANGUAGE sql STABLE AS $$
         ELSE concat(left(json_strip_nulls(p_object)::text, -1), ',"', p_name, '":', p_value, '}')::json END
 $$;
 
--- Returns an entry as the API has it. A wait for a signal has no copy of that signal's value.
+-- Returns an entry as the API has it. A wait for a signal or for the mailbox has no copy of the value that it has received.
 CREATE OR REPLACE FUNCTION queen._entry_document(e queen.job_journal, p_children json DEFAULT NULL) RETURNS json
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     IF e.kind = 'signal_wait' AND e.state = 'completed' THEN
         SELECT s.value, s.encrypted INTO e.value, e.encrypted FROM queen._entry(e.partition_id, e."offset", 'signal', e.name, 0) s;
+    ELSIF e.kind = 'mailbox_wait' AND e.state = 'completed' THEN
+        SELECT v.value, v.encrypted INTO e.value, e.encrypted
+        FROM queen._entry(e.partition_id, e."offset", 'mailbox_value', e.value::json #>> '{}', 0) v;
     END IF;
     RETURN queen._with_json_member(json_build_object('kind', e.kind, 'name', e.name, 'number', e.number, 'state', e.state, 'error', e.error,
-        'errorType', e.error_type, 'errors', e.errors, 'call', CASE WHEN e.kind <> 'signal' THEN nullif(queen._call_of(e), 0) END,
+        'errorType', e.error_type, 'errors', e.errors, 'call', CASE WHEN NOT queen._is_sent(e.kind) THEN nullif(queen._call_of(e), 0) END,
         'createdAt', queen._utc_ms(e.created_at), 'endedAt', CASE WHEN e.ended_at IS NOT NULL THEN queen._utc_ms(e.ended_at) END,
         'until', CASE WHEN e.until IS NOT NULL THEN queen._utc_ms(e.until) END,
         'children', p_children, 'encrypted', nullif(e.encrypted, false)), 'value', e.value);

@@ -4,6 +4,12 @@ LANGUAGE sql IMMUTABLE AS $$
     SELECT coalesce(CASE WHEN p_encrypted THEN greatest(octet_length(p_value) - 300, 0) / 4 * 3 ELSE octet_length(p_value) END, 0)
 $$;
 
+-- Returns the number of entries that a journal can have.
+CREATE OR REPLACE FUNCTION queen._max_entries() RETURNS integer
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT 10000
+$$;
+
 -- Raises QN400 for an invalid name of an entry.
 CREATE OR REPLACE FUNCTION queen._check_entry_name(p_name text) RETURNS void
 LANGUAGE plpgsql STABLE AS $$
@@ -49,7 +55,7 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
 $$;
 
 /*
- * Returns the call_number of a new entry of a kind. If p_call is 0, the entry follows all others. A signal is no call, so it
+ * Returns the call_number of a new entry of a kind. If p_call is 0, the entry follows all others. What was sent is no call, so it
  * shares the number of the last one. A patch shares that of the call before p_call.
  *
  * Raises:    QN400 for an invalid p_call.
@@ -62,7 +68,7 @@ BEGIN
     ELSIF p_call > 0 THEN
         RETURN p_call - (p_kind = 'patch')::integer;
     END IF;
-    RETURN (p_kind <> 'signal')::integer + coalesce((
+    RETURN (NOT queen._is_sent(p_kind))::integer + coalesce((
         SELECT queen._call_of(e) FROM queen.job_journal e
         WHERE e.partition_id = p_partition_id AND e."offset" = p_offset AND e.position > 0
         ORDER BY queen._call_of(e) DESC LIMIT 1), 0);
@@ -100,7 +106,7 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._check_journal_size(r queen.job_journal, p_bytes integer) RETURNS void
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    IF r.position > 10000 THEN
+    IF r.position > queen._max_entries() THEN
         PERFORM queen._raise('QN413', 'the job has more than 10000 steps, waits, signals and spawns; move work to child jobs', 'name');
     ELSIF p_bytes > 0 AND r.total_bytes > 16777216 THEN
         PERFORM queen._raise('QN413', 'the values of the job''s steps and signals have more than 16 MiB in all', 'value');
@@ -133,6 +139,16 @@ BEGIN
     END IF;
     PERFORM queen._check_journal_size(r, p_bytes);
     RETURN true;
+END $$;
+
+-- Adds an entry with the position 0, which no list shows, unless it exists. Above READ COMMITTED, it raises 40001 if the snapshot
+-- lacks an existing one.
+CREATE OR REPLACE FUNCTION queen._add_unlisted_entry(p_partition_id uuid, p_offset bigint, p_kind text, p_name text) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    INSERT INTO queen.job_journal (partition_id, "offset", created_at, number, position, total_bytes, encrypted, reopened, kind, name, state)
+    VALUES (p_partition_id, p_offset, clock_timestamp(), 0, 0, 0, false, false, p_kind, p_name, 'started')
+    ON CONFLICT DO NOTHING;
 END $$;
 
 -- Returns an entry, or no row. The function is inlined.

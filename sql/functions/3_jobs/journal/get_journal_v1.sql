@@ -37,12 +37,12 @@ BEGIN
         END IF;
         v_call := queen._call_of(e);
         v_position := e.position;
-        e.number := CASE WHEN e.kind = 'signal' THEN 0 ELSE e.number END;
+        e.number := CASE WHEN queen._is_sent(e.kind) THEN 0 ELSE e.number END;
         v_entries := array_append(v_entries, queen._entry_document(e, queen._children_document(e)));
     END LOOP;
     RETURN queen._numbered_page('entries', v_entries, v_next);
 END $$;
 COMMENT ON FUNCTION queen.get_journal_v1(text, text, integer, uuid) IS
 'Returns a page of the steps, waits, signals, spawns and patches of a job, in the order in which its function has called them. A signal '
-'follows the entries that existed at its arrival. A spawn has the counts of its children. '
+'or a value in its mailbox follows the entries that existed at its arrival. A spawn has the counts of its children. '
 'If the result has the member next, pass that as p_after.';

@@ -1,9 +1,11 @@
 /*
- * Begins a wait, or records how it has ended. A patch is a wait that ends at once, with its answer as the value.
+ * Begins a wait, or records how it has ended. A patch is a wait that ends at once, with its answer as the value. mailbox.sql
+ * describes the waits of a mailbox.
  *
- * Locks:     as _leased_job, for a patch as _has_passed, the entry, then as _reset_attempts; waits at most 5 s for each.
+ * Locks:     as _leased_job, as _has_passed or _begin_mailbox_call, the entry, then as _take_values or _reset_attempts;
+ *            waits at most 5 s for each.
  * Isolation: READ COMMITTED.
- * Raises:    QN400 for an invalid argument, or a task with one run for each key; as _leased_job and _add_entry; 55P03.
+ * Raises:    QN400 for an invalid argument, or a task with one run for each key; as _leased_job, _begin_mailbox_call and _add_entry; 55P03.
  */
 CREATE OR REPLACE FUNCTION queen.log_await_entry_v1(
     p_partition_id uuid,
@@ -25,6 +27,7 @@ DECLARE
     j queen._held_job := queen._leased_job(p_partition_id, p_offset, p_lease_id, p_group, p_tenant_id);
     w queen.job_journal;
     v_is_new boolean;
+    v_uses_mailbox boolean := p_kind IN ('mailbox_wait', 'mailbox_close');
 BEGIN
     w.kind := p_kind;
     w.name := p_name;
@@ -40,6 +43,8 @@ BEGIN
         END IF;
         w.state := 'completed';
         w.value := to_json(NOT queen._has_passed(j, p_call));
+    ELSIF v_uses_mailbox THEN
+        PERFORM queen._begin_mailbox_call(j, w);
     END IF;
     -- Each further wait for a signal returns its value again, so that counts toward the size of the journal.
     v_is_new := queen._add_entry(j.journal_id, j.journal_offset, w, CASE WHEN p_kind = 'signal_wait' AND p_number > 0 THEN (
@@ -50,10 +55,13 @@ BEGIN
     WHERE e.partition_id = j.journal_id AND e."offset" = j.journal_offset AND e.kind = p_kind COLLATE "C" AND e.name = p_name COLLATE "C"
       AND e.number = p_number
     FOR UPDATE;
-    IF w.state = 'waiting' THEN
+    -- A canceled job stops at this call, so it leaves the values to its hook.
+    IF w.state = 'waiting' AND NOT (v_uses_mailbox AND j.canceled) THEN
         w := queen._current_wait(w);
         IF w.kind = 'child_wait' AND w.state = 'completed' THEN
             w := queen._with_child_error(j, w);
+        ELSIF v_uses_mailbox AND w.state = 'completed' THEN
+            w := queen._take_values(w);
         END IF;
         IF w.state <> 'waiting' THEN
             UPDATE queen.job_journal e SET state = w.state, ended_at = w.ended_at, value = w.value, error = w.error, encrypted = w.encrypted
@@ -67,23 +75,24 @@ BEGIN
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN json_build_object(
-        'entry', CASE WHEN queen._inline_bytes(w) IS NULL THEN queen._entry_document(w) ELSE queen._document_with_outputs(w) END,
+        'entry', CASE WHEN w.kind = 'mailbox_close' THEN queen._document_with_values(w)
+            WHEN queen._inline_bytes(w) IS NULL THEN queen._entry_document(w) ELSE queen._document_with_outputs(w) END,
         'canceled', j.canceled, 'lastAttempt', queen._is_last_attempt(j),
         'postponeMs', CASE WHEN w.state = 'waiting'
         THEN greatest(ceil(1000 * least(date_part('epoch', w.until - clock_timestamp()), 365 * 86400)), 1)::bigint ELSE 0 END);
 END $$;
 COMMENT ON FUNCTION queen.log_await_entry_v1(uuid, bigint, text, text, text, integer, bigint, timestamptz, text, uuid, integer) IS
-'Returns how a sleep or a wait for a signal or children has ended, or else the milliseconds for which to postpone the leased job. '
+'Returns how a sleep or a wait for a signal, a value or children has ended, or else the milliseconds for which to postpone the leased job. '
 'The first call for an entry sets its time limit. The kind patch completes at once: its value is false if the journal had a step, '
-'wait or spawn from p_call on at the first call, and otherwise true.';
+'wait or spawn from p_call on at the first call, and otherwise true. So does mailbox_close, which returns the unread values.';
 
 -- Raises QN400 unless a job may begin the wait w.
 CREATE OR REPLACE FUNCTION queen._check_wait(j queen._held_job, w queen.job_journal, p_timeout_ms bigint, p_until timestamptz) RETURNS void
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     PERFORM queen._check_entry_name(w.name);
-    IF (w.kind IN ('sleep', 'signal_wait', 'child_wait', 'patch')) IS NOT TRUE THEN
-        PERFORM queen._raise('QN400', 'kind must be sleep, signal_wait, child_wait or patch', 'kind');
+    IF (w.kind IN ('sleep', 'signal_wait', 'child_wait', 'patch', 'mailbox_wait', 'mailbox_close')) IS NOT TRUE THEN
+        PERFORM queen._raise('QN400', 'kind must be sleep, signal_wait, child_wait, patch, mailbox_wait or mailbox_close', 'kind');
     ELSIF w.kind = 'patch' AND (w.number <> 0 OR w.until IS NOT NULL) THEN
         PERFORM queen._raise('QN400', 'a patch has no number, timeoutMs or until', 'kind');
     ELSIF (w.number = 0 OR w.number > 0 AND w.kind <> 'sleep') IS NOT TRUE THEN

@@ -44,12 +44,14 @@ BEGIN
         -- A loop, because the outputs of children have a limit for the whole response.
         FOR r IN
             SELECT * FROM queen.job_journal e
-            WHERE e.partition_id = j.journal_id AND e."offset" = j.journal_offset AND e.kind <> 'signal'
-              AND NOT (e.state IN ('waiting', 'started') AND e.kind IN ('step', 'hook', 'rewind'))
+            WHERE e.partition_id = j.journal_id AND e."offset" = j.journal_offset AND NOT queen._is_sent(e.kind)
+              AND NOT (e.state IN ('waiting', 'started') AND e.kind IN ('step', 'hook', 'rewind', 'mailbox_end'))
         LOOP
             v_bytes := CASE WHEN r.kind = 'child_wait' THEN queen._inline_bytes(r) END;
             IF r.state IN ('retrying', 'waiting', 'started') THEN -- the run needs their numbers
                 v_retrying := array_append(v_retrying, queen._entry_document(r));
+            ELSIF r.kind = 'mailbox_close' THEN
+                v_entries := array_append(v_entries, queen._document_with_values(r));
             ELSIF v_bytes <= v_free_bytes THEN
                 v_free_bytes := v_free_bytes - v_bytes;
                 v_entries := array_append(v_entries, queen._document_with_outputs(r));

@@ -53,7 +53,7 @@ BEGIN
             CASE WHEN x.position > 0 THEN queen._call_of(x) ELSE max(queen._call_of(x)) OVER (ORDER BY x.created_at) END AS call,
             queen._entry_document(x, queen._children_document(x)) AS document
         FROM queen.job_journal x WHERE x.partition_id = r_place.partition_id AND x."offset" = r_place."offset" AND r_place."offset" >= 0
-          AND x.kind <> 'rewind'
+          AND x.kind NOT IN ('rewind', 'mailbox_end')
     ) e;
     IF NOT p_dry_run THEN
         SELECT * INTO r FROM queen.replay_dead_letter_v1(j.dead_letter_id, p_tenant_id => v_tenant, p_sealed_payload => p_sealed_payload);

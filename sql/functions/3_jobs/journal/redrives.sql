@@ -18,7 +18,7 @@ BEGIN
             min(e.created_at) FILTER (WHERE e.position = 0)
         INTO v_from, v_position, v_since FROM queen.job_journal e
         WHERE e.partition_id = p_partition_id AND e."offset" = p_offset AND e.name = p_from_step COLLATE "C"
-          AND e.kind NOT IN ('signal', 'rewind');
+          AND NOT queen._is_sent(e.kind) AND e.kind NOT IN ('rewind', 'mailbox_end');
         IF v_from IS NULL AND v_since IS NULL THEN
             PERFORM queen._raise('QN400', format('the job has no step, wait or spawn %s', to_json(left(p_from_step, 255))), 'fromStep');
         END IF;
@@ -26,11 +26,11 @@ BEGIN
     RETURN ARRAY(
         -- Only the keys, because a whole row would fetch its value.
         WITH entries AS MATERIALIZED (
-            SELECT x.kind, x.name, x.number, x.state, (x.reopened OR x.state = 'retrying' OR x.created_at >= v_since
+            SELECT x.kind, x.name, x.number, x.state, (x.reopened OR x.state = 'retrying' OR x.kind = 'mailbox_end' OR x.created_at >= v_since
                 OR CASE WHEN x.kind = 'signal' THEN x.position >= v_position ELSE queen._rewind_order(x) >= v_from END
                 OR x.kind = 'step' AND x.state = 'started' AND p_from_step IS NOT NULL
                 OR x.kind = 'signal' AND x.name = p_from_step COLLATE "C") IS TRUE AS is_forgotten
-            FROM queen.job_journal x WHERE x.partition_id = p_partition_id AND x."offset" = p_offset AND x.kind <> 'rewind'
+            FROM queen.job_journal x WHERE x.partition_id = p_partition_id AND x."offset" = p_offset AND x.kind NOT IN ('rewind', 'mailbox_value')
         )
         -- A wait has no copy of its signal's value, so it cannot outlast the signal.
         SELECT f FROM entries e CROSS JOIN LATERAL queen._entry(p_partition_id, p_offset, e.kind, e.name, e.number) f
@@ -41,14 +41,15 @@ END $$;
 
 /*
  * Deletes entries of one journal. The failed children of a forgotten wait are to run again, and the repeated wait does not end
- * before a check has arranged that.
+ * before a check has arranged that. The values that the entries have taken from the mailbox are unread again.
  *
- * Locks:     the entries.
+ * Locks:     the entries, and those values.
  * Bounds:    the entries, and those children.
  */
 CREATE OR REPLACE FUNCTION queen._forget_entries(p_entries queen.job_journal[]) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
+    PERFORM queen._put_back_values(p_entries);
     WITH deleted AS (
         DELETE FROM queen.job_journal d WHERE d.ctid = ANY (ARRAY(
             SELECT e.ctid FROM unnest(p_entries) f CROSS JOIN LATERAL (

@@ -14,10 +14,7 @@ DECLARE
     v_timeout text := queen._limit_lock_wait();
     v_tenant uuid := queen._tenant(p_tenant_id);
     j queen.job_row_v2 := queen._hold_for_signal(v_tenant, p_reference);
-    -- A redrive may have moved the job to another queue.
-    r queen.job_journal := queen._value_entry('signal', p_name, p_value, EXISTS (
-        SELECT FROM unnest(ARRAY[j.queue, (queen._parse_reference(p_reference)).queue]) n (name), queen._named_queue(v_tenant, n.name) q
-        WHERE q.encryption_enabled));
+    r queen.job_journal := queen._value_entry('signal', p_name, p_value, queen._is_encrypted_job(v_tenant, j, p_reference));
     r_place queen.job_journal := queen._signal_place(v_tenant, j);
     v_is_new boolean := false;
 BEGIN
@@ -32,12 +29,8 @@ BEGIN
     ELSIF NOT EXISTS (SELECT FROM queen._entry(r_place.partition_id, r_place."offset", 'signal', p_name, r.number)) THEN
         PERFORM queen._raise('QN409', format('the job is %s, so it takes no further signal', j.state), 'reference');
     END IF;
-    IF v_is_new AND j.state = 'scheduled' THEN
-        INSERT INTO queen.job_checks (partition_id, "offset", due_at, timer_reference)
-        VALUES (r_place.partition_id, r_place."offset", greatest(j.run_at, now()) + interval '1 minute',
-            queen._encode_reference(j.queue, j.partition, j.transaction_id, NULL, NULL));
-    ELSIF v_is_new AND j."offset" IS NOT NULL THEN
-        INSERT INTO queen.job_checks (partition_id, "offset") VALUES (r_place.partition_id, r_place."offset");
+    IF v_is_new THEN
+        PERFORM queen._request_signal_check(j, r_place);
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN NOT v_is_new;
@@ -81,4 +74,26 @@ BEGIN
             RETURN j;
         END IF;
     END LOOP;
+END $$;
+
+-- Reports whether the values that are sent to a job must be encrypted. A redrive may have moved the job to another queue.
+CREATE OR REPLACE FUNCTION queen._is_encrypted_job(p_tenant_id uuid, j queen.job_row_v2, p_reference text) RETURNS boolean
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN EXISTS (
+        SELECT FROM unnest(ARRAY[j.queue, (queen._parse_reference(p_reference)).queue]) n (name), queen._named_queue(p_tenant_id, n.name) q
+        WHERE q.encryption_enabled);
+END $$;
+
+-- Requests the check that follows a new signal or value. It wakes the job, or finds that its timer has been replaced.
+CREATE OR REPLACE FUNCTION queen._request_signal_check(j queen.job_row_v2, r_place queen.job_journal) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    IF j.state = 'scheduled' THEN
+        INSERT INTO queen.job_checks (partition_id, "offset", due_at, timer_reference)
+        VALUES (r_place.partition_id, r_place."offset", greatest(j.run_at, now()) + interval '1 minute',
+            queen._encode_reference(j.queue, j.partition, j.transaction_id, p_offset => NULL, p_deliver_at => NULL));
+    ELSIF j."offset" IS NOT NULL THEN
+        INSERT INTO queen.job_checks (partition_id, "offset") VALUES (r_place.partition_id, r_place."offset");
+    END IF;
 END $$;

@@ -12,7 +12,7 @@ LANGUAGE sql STABLE AS $$
 $$;
 
 /*
- * Returns a wait as it is now: completed if its time, its signal or the end of its last child has come, or else timed out.
+ * Returns a wait as it is now: completed if its time, its signal, a value or the end of its last child has come, or else timed out.
  * What has come after the deadline does not count, however late a worker looks.
  */
 CREATE OR REPLACE FUNCTION queen._current_wait(w queen.job_journal) RETURNS queen.job_journal
@@ -25,6 +25,11 @@ BEGIN
     IF w.kind = 'signal_wait' THEN
         v_is_complete := EXISTS (
             SELECT FROM queen._entry(w.partition_id, w."offset", 'signal', w.name, 0) s WHERE s.created_at <= v_deadline);
+    ELSIF w.kind = 'mailbox_wait' THEN
+        w.value := queen._next_value_id(w.partition_id, w."offset", v_deadline);
+        v_is_complete := w.value IS NOT NULL;
+    ELSIF w.kind = 'mailbox_close' THEN
+        v_is_complete := true;
     ELSIF w.kind = 'rewind' THEN -- see forgotten_spawns.sql
         v_is_complete := NOT EXISTS (SELECT FROM queen._child_counts(w.partition_id, w."offset", w.name));
     ELSIF w.kind = 'child_wait' THEN
@@ -102,10 +107,11 @@ DECLARE
 BEGIN
     r.waits_until := w.until;
     r.cause := CASE w.kind WHEN 'sleep' THEN 'sleep' WHEN 'signal_wait' THEN 'signal' WHEN 'child_wait' THEN 'children'
-        WHEN 'rewind' THEN 'children' END;
+        WHEN 'rewind' THEN 'children' WHEN 'mailbox_wait' THEN 'mailbox' END;
     r.explanation := CASE w.kind
         WHEN 'sleep' THEN format('It is in the sleep %s until %s.', to_json(w.name), queen._utc_seconds(w.until))
         WHEN 'signal_wait' THEN format('It waits for the signal %s%s.', to_json(w.name), v_timeout)
+        WHEN 'mailbox_wait' THEN format('It waits in %s for a value in its mailbox%s.', to_json(w.name), v_timeout)
         WHEN 'rewind' THEN format('It waits until the children %s, which a rewind has canceled, have ended.', to_json(w.name))
         WHEN 'child_wait' THEN (
             SELECT format('It waits for %s of its %s children %s%s.', c.unfinished, c.total, to_json(w.name), v_timeout)

@@ -37,7 +37,7 @@ LANGUAGE sql IMMUTABLE AS $$
             'log_stream_cycle_v1', 'log_subscribe_v1', 'log_sweep_many_step_v1', 'log_sweep_step_v1', 'log_withhold_jobs_v1',
             'pause_schedule_v1', 'pop_discovery_v2', 'pop_v1', 'pop_v2', 'record_result_v1', 'redrive_job_v1', 'refuse_job_v1',
             'retry_job_v1', 'schedule_v2', 'search_jobs_v1', 'seek_consumer_group_v1', 'set_output_v1', 'set_progress_v1',
-            'signal_job_v1']),
+            'log_end_mailbox_v1', 'send_to_job_v1', 'signal_job_v1']),
 
         -- Reuses plans, where planning would cost more than execution, as in a function that is called for each
         -- partition.

@@ -1,0 +1,29 @@
+/*
+ * Closes the mailbox of a job whose function has returned without doing so, and counts the unread values.
+ *
+ * Locks:     as _leased_job, then _journal_lock exclusively; waits at most 5 s for each.
+ * Isolation: READ COMMITTED.
+ * Bounds:    the unread values.
+ * Raises:    as _leased_job; 55P03.
+ */
+CREATE OR REPLACE FUNCTION queen.log_end_mailbox_v1(
+    p_partition_id uuid,
+    p_offset bigint,
+    p_lease_id text,
+    p_group text DEFAULT NULL,
+    p_tenant_id uuid DEFAULT NULL
+) RETURNS json
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp AS $$
+DECLARE
+    v_timeout text := queen._limit_lock_wait();
+    j queen._held_job := queen._leased_job(p_partition_id, p_offset, p_lease_id, p_group, p_tenant_id);
+BEGIN
+    PERFORM pg_advisory_xact_lock(queen._journal_lock(j.journal_id, j.journal_offset));
+    PERFORM queen._add_unlisted_entry(j.journal_id, j.journal_offset, 'mailbox_end', '');
+    v_timeout := set_config('lock_timeout', v_timeout, true);
+    RETURN json_build_object('unread', (SELECT count(*) FROM queen._unread_values(j.journal_id, j.journal_offset)));
+END $$;
+COMMENT ON FUNCTION queen.log_end_mailbox_v1(uuid, bigint, text, text, uuid) IS
+'Closes the mailbox of a leased job whose function has returned without doing so, and returns the number of unread values. '
+'If there are any, the worker must make the job a dead letter. A redrive opens the mailbox again.';
