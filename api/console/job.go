@@ -136,7 +136,7 @@ func jobWorker(j wire.Job) ui.Node {
 }
 
 func jobButtons(r *request, j wire.Job, ofTask bool, address url.Values) ui.Node {
-	return ui.Inline(signalButton(r, j),
+	return ui.Inline(signalButton(r, j), sendValueButton(r, j),
 		ui.If(j.State == "retrying" && j.RunAt != nil && !isSuspended(j), r.button(ui.Neutral, "Retry now", "retry-job", address)),
 		ui.If(j.DeadLetterID != nil, r.button(ui.Neutral, "Redrive", "replay", params("id", orZero(j.DeadLetterID), "queue", j.Queue))),
 		ui.If(ofTask && j.ConsumerGroup != nil && rerunJobs.appliesTo(j),

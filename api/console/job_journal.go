@@ -13,7 +13,8 @@ import (
 const journalPanel = "journal"
 
 var entryKinds = map[string]string{"step": "Step", "sleep": "Sleep", "signal": "Signal", "signal_wait": "Wait for signal",
-	"spawn": "Spawn", "child_wait": "Wait for children", "patch": "Patch"}
+	"spawn": "Spawn", "child_wait": "Wait for children", "patch": "Patch",
+	"mailbox_value": "Value", "mailbox_wait": "Receive", "mailbox_close": "Close mailbox"}
 
 // jobJournal shows one page of a job's steps, waits, signals and children.
 func jobJournal(r *request, j wire.Job) (ui.Node, error) {
@@ -59,6 +60,8 @@ func unlistedFailure(r *request, j wire.Job, page wire.JournalPage) ui.Node {
 func journalEntry(j wire.Job, e wire.JournalEntry) ui.Entry {
 	entry := ui.Entry{Key: fmt.Sprint(e.Kind, " ", e.Number, " ", e.Name), Kind: cmp.Or(entryKinds[e.Kind], e.Kind), Name: e.Name, At: e.CreatedAt, Tone: ui.Accent}
 	switch {
+	case e.Kind == "mailbox_value":
+		entry.Summary, entry.Body = mailboxValueState(e), valueExcerpt(e.Value, e.Encrypted)
 	case e.State == "failed":
 		entry.Tone, entry.Summary = ui.Danger, ui.Badge(ui.Danger, "Failed")
 	case e.State == "timed_out":
@@ -77,6 +80,8 @@ func journalEntry(j wire.Job, e wire.JournalEntry) ui.Entry {
 		entry.Summary = ui.Muted("takes the new branch")
 	case e.Kind == "patch":
 		entry.Summary = ui.Muted("keeps the old branch")
+	case e.Kind == "mailbox_close":
+		entry.Summary = ui.Muted("unread values: " + string(e.Value))
 	case e.Kind == "child_wait":
 		var ended struct{ Failed int64 }
 		_ = json.Unmarshal(e.Value, &ended) // without counts, the entry shows only its duration
@@ -129,7 +134,7 @@ func awaited(j wire.Job) ui.Node {
 }
 
 func waitSubject(wait wire.JobAwaiting) string {
-	kinds := map[string]string{"sleep": "the end of sleep", "signal_wait": "signal", "child_wait": "the children of spawn"}
+	kinds := map[string]string{"sleep": "the end of sleep", "signal_wait": "signal", "mailbox_wait": "a value in", "child_wait": "the children of spawn"}
 	return cmp.Or(kinds[wait.Kind], wait.Kind)
 }
 

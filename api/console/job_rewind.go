@@ -47,7 +47,7 @@ func rewindJobDialog(r *request) (ui.Dialog, error) {
 	var choices []ui.Choice
 	listed := map[string]bool{}
 	for _, e := range entries {
-		if e.Kind != "signal" && !listed[e.Name] {
+		if e.Kind != "signal" && e.Kind != "mailbox_value" && !listed[e.Name] {
 			choices, listed[e.Name] = append(choices, ui.Choice{Value: e.Name, Label: e.Name}), true
 		}
 	}

@@ -169,6 +169,10 @@ func actionCases() map[string]actionCase {
 			r.suspend(object{"kind": "signal_wait", "name": "approved"})
 			return "signal-" + page + "&name=approved"
 		}},
+		"send-to-job": {form: []string{"value", "1"}, prepare: func(s site) string {
+			_, page := s.startWithMailbox("orders")
+			return "send-to-" + page
+		}},
 		"rewind-job":            {prepare: job("rewind-job?reference=REF&step=quote", dead), changes: failsAgain},
 		"retry-jobs":            {prepare: job("retry-jobs?queue=orders", failed)},
 		"retry-jobs selected":   {prepare: job("retry-jobs?selected=true&id=REF", failed), ifGone: "no longer applied to 1 job"},

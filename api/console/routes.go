@@ -101,6 +101,7 @@ func actions() map[string]action {
 		"force-cancel-job":    {needs: readWrite, dialog: forceCancelDialog, apply: forceCancelJob, subject: jobSubjectWith(), repeatable: true},
 		"retry-job":           {needs: readWrite, dialog: retryJobDialog, apply: retryJob, subject: jobSubjectWith(attemptTrait), repeatable: true},
 		"signal-job":          {needs: readWrite, required: []string{"reference", "name"}, dialog: signalJobDialog, apply: signalJob, subject: jobSubjectWith(waitTrait), repeatable: true},
+		"send-to-job":         {needs: readWrite, required: []string{"reference"}, dialog: sendValueDialog, apply: sendValue, subject: jobSubjectWith()},
 		"rewind-job":          {needs: readWrite, required: []string{"reference"}, dialog: rewindJobDialog, apply: rewindJob, subject: jobSubjectWith(), repeatable: true},
 		"retry-jobs":          {needs: readWrite, dialog: retryJobs.dialog, apply: retryJobs.step, subject: retryJobs.subject, repeatable: true},
 		"cancel-jobs":         {needs: readWrite, confirm: confirmJobs, dialog: cancelJobs.dialog, apply: cancelJobs.step, subject: cancelJobs.subject, repeatable: true},

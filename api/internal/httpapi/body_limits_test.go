@@ -23,6 +23,7 @@ func TestABodyIsRefusedBeforeItIsReadWhole(t *testing.T) {
 		{"POST", "journal/record", "value", "value"},
 		{"POST", "journal/batch", "value", "value"},
 		{"POST", "jobs/x/signals", "value", "value"},
+		{"POST", "jobs/x/mailbox", "value", "value"},
 		{"POST", "outputs", "output", "output"},
 		{"POST", "progress", "progress", "progress"},
 		{"PUT", "schedules/q/daily", "payload", "payload"},

@@ -234,6 +234,8 @@ var routeBodies = map[string]string{
 	"enqueue-jobs":        `{"queue":"{queue}","jobs":[{"payload":1,"transactionId":"new","unique":true,"expiresMs":3600000},{"payload":2,"transactionId":"later","delayMs":3600000}]}`,
 	"redrive-job":         `{}`,
 	"signal-job":          `{"name":"go"}`,
+	"send-to-job":         `{"value":1}`,
+	"end-mailbox":         `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}"}`,
 	"open-journal":        `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}"}`,
 	"record-result":       `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}","name":"a"}`,
 	"apply-journal-calls": `{"calls":[{"open":{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}"}},

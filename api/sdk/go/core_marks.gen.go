@@ -121,6 +121,8 @@ var resultMarks = map[string]string{
 
 	"GET /api/v1/jobs/{reference}/journal": "entries",
 
+	"POST /api/v1/jobs/{reference}/mailbox": "duplicate",
+
 	"POST /api/v1/jobs/{reference}/redrive": "kept forgotten",
 
 	"POST /api/v1/jobs/{reference}/retry": "reference queue partition transactionId partitionId offset consumerGroup attempts lastError worker runAt limited deadLetterId",
@@ -130,6 +132,8 @@ var resultMarks = map[string]string{
 	"POST /api/v1/journal/await": "entry",
 
 	"POST /api/v1/journal/batch": "results",
+
+	"POST /api/v1/journal/end-mailbox": "unread",
 
 	"POST /api/v1/journal/open": "journalId entries",
 

@@ -17,10 +17,12 @@ actions:
     update: {x-go-type: string}
   - target: $.components.schemas.TimerLookup.properties.payload # base64
     update: {x-go-type: string}
-  - target: $.components.schemas['KVOperation','KVPutRequest','KVResponse','KVResult','KVEntry','StreamStateOp','StreamStateRow','JournalEntry','SignalRequest','RecordResultRequest'].properties.value
+  - target: $.components.schemas['KVOperation','KVPutRequest','KVResponse','KVResult','KVEntry','StreamStateOp','StreamStateRow','JournalEntry','SignalRequest','SendRequest','MailboxValue','RecordResultRequest'].properties.value
     update: {x-go-type: json.RawMessage, x-go-type-skip-optional-pointer: true}
   - target: $.components.schemas.JournalEntry.properties.outputs
     update: {x-go-type: '[]json.RawMessage', x-go-type-skip-optional-pointer: true}
+  - target: $.components.schemas.JournalEntry.properties.returned
+    update: {x-go-type-skip-optional-pointer: true}
   # A first query parameter would add an argument to these released methods. A request editor can set it.
   - target: $.paths['/api/v1/messages/{partitionId}/{transactionId}/retry'].post.parameters[?(@.name == 'onlyGroup' || @.name == 'allGroups')]
     remove: true

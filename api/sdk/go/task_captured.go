@@ -31,6 +31,7 @@ func (j newJob) captured() capture.Job {
 	return capture.Job{
 		Task: j.queue, Partition: j.partition, Payload: j.payload, UniquePayload: j.uniquePayload, Options: options,
 		DebounceKey: j.debounceKey, OneRunPer: orZero(j.definition.Conflation), Ordered: orZero(j.definition.Ordered),
+		HasMailbox: orZero(orZero(j.definition.Jobs).Mailbox),
 	}
 }
 

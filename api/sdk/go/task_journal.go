@@ -45,6 +45,8 @@ func (k entryKey) String() string {
 	switch k.kind {
 	case kindSignalWait:
 		return fmt.Sprintf("the wait for signal %.255q", k.name)
+	case kindMailboxWait:
+		return fmt.Sprintf("receive %.255q", k.name)
 	case kindChildWait:
 		return fmt.Sprintf("the wait for children %.255q", k.name)
 	}
@@ -71,6 +73,7 @@ type journalResponse struct {
 	Entry             rest.JournalEntry
 	PostponeMs        int64
 	Canceled          bool
+	Unread            int64
 }
 
 // send makes a request of its own for the run's lease, with further members. An error stops the run.

@@ -85,6 +85,8 @@ type TaskOptions[P any] struct {
 	// acknowledge its own job. A task without this option treats a job that has recorded steps like an undecodable payload.
 	// It cannot be combined with OneRunPer.
 	Steps bool
+	// Mailbox lets each job take values from [Job.Send] with [Receive] and [CloseMailbox]. It needs Steps.
+	Mailbox bool
 }
 
 // Rate allows a number of messages in a number of seconds. The zero value is no limit.
@@ -133,6 +135,8 @@ func (o TaskOptions[P]) settings(name string) (s taskSettings[P], err error) {
 		return s, errors.New("the option Steps cannot be combined with OneRunPer, because a newer job would replace one that is halfway done; use OrderBy")
 	case o.OnCancel != nil && !o.Steps:
 		return s, errors.New("the option OnCancel needs Steps")
+	case o.Mailbox && !o.Steps:
+		return s, errors.New("the option Mailbox needs Steps")
 	case o.OneRunPer != nil:
 		s.group = conflatingGroup
 	}
@@ -140,6 +144,7 @@ func (o TaskOptions[P]) settings(name string) (s taskSettings[P], err error) {
 	s.definition.Jobs = &rest.JobRules{
 		Unique: optional(o.Unique && o.UniqueBy == nil), NeedsUniqueKey: optional(o.UniqueBy != nil), NeedsPartition: optional(s.key != nil),
 		Priority: optional(string(o.Priority)), ExpiresMs: optional(wholeMilliseconds(o.Expires)), OnCancel: optional(o.OnCancel != nil),
+		Mailbox: optional(o.Mailbox),
 	}
 	s.workerDefinition = s.definition
 	if err = cmp.Or(err, o.Priority.check()); err == nil && o.Cron != "" {

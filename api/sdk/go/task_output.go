@@ -41,7 +41,7 @@ func (t *Task[P, R]) newHandler(w *worker) handler {
 			return err
 		}
 		if t.options.Steps {
-			return handlerWithSteps(w, handle)
+			return handlerWithSteps(w, t.options.Mailbox, handle)
 		}
 		return handlerWithoutSteps(w, handle)
 	}

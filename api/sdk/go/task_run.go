@@ -53,6 +53,9 @@ type jobRun struct {
 	// patches has the rest.JournalEntry for the entryKey of each patch that the run has asked for.
 	patches sync.Map
 
+	hasMailbox       bool
+	hasClosedMailbox atomic.Bool // the handler has received the result of CloseMailbox
+
 	mu        sync.Mutex
 	stopped   error
 	stoppedAt time.Time
@@ -81,7 +84,7 @@ type jobRun struct {
 var runs sync.Map
 
 // handlerWithSteps returns the handler of a task with Steps.
-func handlerWithSteps[P any](w *worker, handle func(context.Context, Message[P]) error) handler {
+func handlerWithSteps[P any](w *worker, hasMailbox bool, handle func(context.Context, Message[P]) error) handler {
 	return func(ctx context.Context, d delivery) error {
 		// Middleware can neither complete a job with this error nor run its handler again.
 		var final atomic.Pointer[error]
@@ -90,7 +93,7 @@ func handlerWithSteps[P any](w *worker, handle func(context.Context, Message[P])
 				if err := final.Load(); err != nil {
 					return *err
 				}
-				r := &jobRun{worker: w, delivery: d, reference: m.Reference(), uses: map[entryKey]int32{}}
+				r := &jobRun{worker: w, delivery: d, reference: m.Reference(), hasMailbox: hasMailbox, uses: map[entryKey]int32{}}
 				err := r.run(ctx, func(ctx context.Context) error { return handle(ctx, m) })
 				if r.isFinal(err) {
 					final.Store(&err)
@@ -135,6 +138,9 @@ func (r *jobRun) run(ctx context.Context, handle func(context.Context) error) er
 		defer func() { r.end(err) }() // also after runtime.Goexit
 		return callHandler(func() error { return handle(r.ctx) })
 	}()
+	if err == nil {
+		err = r.endMailbox()
+	}
 	err = r.result(err)
 	if r.hasLateStep {
 		return settledTimeout{err}

@@ -75,7 +75,7 @@ func (r *jobRun) admit(c *runCall) error {
 	if err := checkName(c.name); err != nil {
 		return r.stopLocked(misuse("%v: %w", c.entryKey, err))
 	}
-	if c.number > 0 && c.kind != kindSignalWait && c.kind != kindChildWait {
+	if c.number > 0 && c.kind != kindSignalWait && c.kind != kindChildWait && c.kind != kindMailboxWait {
 		return r.stopLocked(misuse("the name %q is used for more than one %s; in a loop, add a number to it", c.name, c.kind))
 	}
 	if c.isStream || slices.ContainsFunc(r.calls, func(other *runCall) bool { return other.isStream }) {

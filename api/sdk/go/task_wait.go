@@ -42,14 +42,23 @@ func WaitForSignal[T any](ctx context.Context, name string, timeout time.Duratio
 	if err != nil {
 		return value, err
 	}
-	err = r.wait(ctx, kindSignalWait, name, optional(timeout), func(entry rest.JournalEntry) (err error) {
+	return receiveValue[T](ctx, r, kindSignalWait, name, timeout)
+}
+
+// receiveValue returns the value of a wait for a signal or for the mailbox.
+func receiveValue[T any](ctx context.Context, r *jobRun, kind, name string, timeout time.Duration) (value T, err error) {
+	subject := "signal"
+	if kind == kindMailboxWait {
+		subject = "the mailbox entry for"
+	}
+	err = r.wait(ctx, kind, name, optional(timeout), func(entry rest.JournalEntry) (err error) {
 		if entry.State == "timed_out" {
 			return fmt.Errorf("%w: %q", ErrSignalTimeout, name)
 		}
 		if value, err = decodeRecorded[T](entry.Value); err == nil {
 			return nil
 		}
-		err = unreadableEntry("the value of signal %q %w", name, err)
+		err = unreadableEntry("the value of %s %q %w", subject, name, err)
 		if r.worker.refusalDelay(r.message(), err) > 0 {
 			return r.stop(err)
 		}

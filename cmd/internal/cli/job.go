@@ -18,6 +18,7 @@ import (
 func newJobCmd() *cobra.Command {
 	return parentCmd("job", "Enqueue, list, show and signal jobs, and cancel, retry or redrive one or many",
 		newJobEnqueueCmd(), newJobListCmd(), newJobRedriveCmd(), newJobRerunCmd(), newJobJournalCmd(), newJobChildrenCmd(), newJobSignalCmd(),
+		newJobSendCmd(),
 		jobCmd(client.JobStatus, &cobra.Command{
 			Short: "Show what has become of a job",
 			Long: `Status finds a job by its id, as a worker's log or regent job list shows it, or by
@@ -137,7 +138,7 @@ func withoutEffect(action client.JobAction, job wire.Job) error {
 }
 
 func awaitedText(wait wire.JobAwaiting) string {
-	kinds := map[string]string{"sleep": "the end of sleep", "signal_wait": "signal", "child_wait": "the children of spawn"}
+	kinds := map[string]string{"sleep": "the end of sleep", "signal_wait": "signal", "mailbox_wait": "a value in", "child_wait": "the children of spawn"}
 	text := fmt.Sprintf("%s %q", cmp.Or(kinds[wait.Kind], wait.Kind), wait.Name)
 	if wait.Until != nil {
 		text += " until " + wait.Until.UTC().Format(time.RFC3339)

@@ -81,6 +81,8 @@ func entryDetails(e wire.JournalEntry) string {
 		return "takes the new branch"
 	case e.Kind == "patch":
 		return "keeps the old branch"
+	case e.Kind == "mailbox_close" && e.State == "completed":
+		return "unread values: " + string(e.Value)
 	case e.Error != nil:
 		return textCell(*e.Error, valueWidth)
 	case e.State == "waiting" && e.Until != nil:

@@ -38,6 +38,8 @@ var roleData = []string{
 		FROM (VALUES ('dead', 'dlq'), ('dead2', 'dlq'), ('done', 'completed')) v (p, status), queen.pop_v1('Q-task', 1, p_partition => p)`,
 	`SELECT queen.log_spawn_jobs_v1(partition_id, "offset", lease_id, 'pack', 0, true, 'Q-task', ARRAY['1'], '[{}]', ARRAY['1'])
 		FROM queen.pop_v1('Q-task', 1, p_partition => 'parent', p_lease_seconds => 3600)`,
+	`SELECT queen.define_job_queue_v1('Q-chat', '{"jobs": {"mailbox": true}}')`,
+	`SELECT queen.enqueue_v2('Q-chat', '1', '{"transactionId": "Q-chat", "partition": "chat"}')`,
 }
 
 // commandRoles lists the commands with those of the roles queen_reader and queen_writer that may run them. queen_admin
@@ -85,6 +87,7 @@ var commandRoles = []struct{ roles, command string }{
 	{"rw", "job children --queue Q-task --partition parent --id Q-parent pack"},
 
 	{"w", "job signal --queue Q-task --partition parent --id Q-parent approved 1"},
+	{"w", "job send --queue Q-chat --partition chat --id Q-chat 1"},
 	{"w", "job enqueue Q-task 1"},
 	{"w", "job retry --queue Q-task --partition retrying --id Q-retrying"},
 	{"w", "job cancel --queue Q-task --partition pending --id Q-pending"},

@@ -37,6 +37,8 @@ type Backend interface {
 	Enqueue(ctx context.Context, task string, job wire.NewJob) (wire.EnqueuedJob, error)
 	// Signal sends a signal to a job. The value is JSON text.
 	Signal(ctx context.Context, reference, name string, value json.RawMessage) (wire.SignalResponse, error)
+	// SendValue adds a value to the mailbox of a job, unless that has one with the same id. The value is JSON text.
+	SendValue(ctx context.Context, reference, id string, value json.RawMessage) (wire.SendResponse, error)
 	// ScheduleTimer creates or replaces a timer.
 	ScheduleTimer(ctx context.Context, t NewTimer) (TimerResult, error)
 	// DeleteTimer cancels a timer. An absent one is not an error.

@@ -84,10 +84,10 @@ func limitCounting(t *testing.T, s *site, partitions string) {
 // withoutProbe lists what needs none, because it reads no stored data or only the row that it changes.
 var withoutProbe = map[string][]string{
 	"page": {"create-queue", "push", "push-copy", "pause-queue", "pause-group", "limit-group", "dead-letter-message", "cancel-job",
-		"force-cancel-job", "retry-job", "rewind-job", "signal-job", "replay", "delete-dead-letters", "cancel-timer", "create-schedule", "pause-schedule", "fire-schedule",
+		"force-cancel-job", "retry-job", "rewind-job", "signal-job", "send-to-job", "replay", "delete-dead-letters", "cancel-timer", "create-schedule", "pause-schedule", "fire-schedule",
 		"delete-schedule", "delete-key", "delete-stream", "pause", "enqueue", "detach-task", "edit-key"},
 	"command": {"ack", "bench", "context delete", "context list", "context set", "context show", "context use", "dev", "dlq replay",
-		"group dead-letter", "group limit", "group pause", "group resume", "help", "job enqueue", "job signal", "key create", "key revoke", "kv delete",
+		"group dead-letter", "group limit", "group pause", "group resume", "help", "job enqueue", "job signal", "job send", "key create", "key revoke", "kv delete",
 		"kv incr", "kv put", "message delete", "message retry", "migrate print", "migrate up", "openapi", "pop", "push", "queue apply",
 		"queue pause", "queue resume", "schedule delete", "schedule fire", "schedule pause", "schedule resume", "schedule set", "serve",
 		"task detach", "task limit", "timer cancel", "timer schedule", "version", "worker retire",

@@ -83,7 +83,7 @@ var journalHistory = []historyTopic{{
 	name: "journals",
 	setup: func(size historySize) []string {
 		return []string{
-			`SELECT queen.ensure_job_queue_v1('parent'), queen.ensure_job_queue_v1('child'), queen.enqueue_v1('parent', '1', 'p', 'job')`,
+			`SELECT queen.define_job_queue_v1('parent', '{"jobs": {"mailbox": true}}'), queen.ensure_job_queue_v1('child'), queen.enqueue_v1('parent', '1', 'p', 'job')`,
 			`CREATE TABLE parent AS SELECT queen.reference_v1('parent', 'p', 'job', p."offset") AS reference, p.partition_id AS id, p."offset" AS at,
 				p.lease_id AS lease FROM queen.pop_v2('parent', p_lease_seconds => 86400) p`,
 			fmt.Sprintf(`SELECT count(queen.record_result_v1(p.id, p.at, p.lease, i::text, '1')),
@@ -108,6 +108,8 @@ var journalHistory = []historyTopic{{
 		{name: "log_spawn_jobs_v1", sql: `SELECT queen.log_spawn_jobs_v1(p.id, p.at, p.lease, 'parts', s.items, true, 'child', '{1}', '[{}]', '{new}')
 			FROM parent p, queen.job_spawns s`},
 		{name: "signal_job_v1", sql: `SELECT queen.signal_job_v1(p.reference, 'go'), queen.log_check_jobs_step_v1() FROM parent p`},
+		{name: "send_to_job_v1", sql: `SELECT queen.send_to_job_v1(p.reference, '1'), queen.log_await_entry_v1(p.id, p.at, p.lease, 'mailbox_wait', 'a'),
+			queen.log_end_mailbox_v1(p.id, p.at, p.lease) FROM parent p`},
 		{name: "get_journal_v1", sql: `SELECT queen.get_journal_v1(p.reference, p_limit => 3), queen.describe_job_v1(p.reference) FROM parent p`},
 		{name: "list_children_v1", sql: `SELECT queen.list_children_v1(p.reference, 'parts', p_limit => 3),
 			queen.list_children_v1(p.reference, 'parts', p_failed => true) FROM parent p`},

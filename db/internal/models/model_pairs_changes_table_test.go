@@ -107,6 +107,7 @@ var pairChanges = []pairChange{
 	{name: "retrying at once", traits: endsWaits,
 		sql: `SELECT queen.retry_job_v1(reference) FROM jobs WHERE name = 'retrying'; SELECT queen.retry_jobs_step_v1('{"queue": "q"}')`},
 	{name: "signals", sql: `SELECT queen.signal_job_v1(reference, 'unused') FROM jobs WHERE name IN ('postponed', 'pending', 'delayed', 'failed')`},
+	{name: "a value for a task without a mailbox", traits: isRefused, sql: `SELECT queen.send_to_job_v1(reference, 'null') FROM jobs WHERE name = 'pending'`},
 	{name: "changing a schedule", traits: storesPayload, sql: `SELECT queen.pause_schedule_v1('q', 'user-1'); SELECT queen.pause_schedule_v1('q', 'user-1', false);
 		SELECT queen.set_schedule_v1('q', 'unused', '@yearly', '0'); SELECT queen.delete_schedule_v1('q', 'unused')`},
 

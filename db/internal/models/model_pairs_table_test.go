@@ -116,9 +116,9 @@ const workerOptions = "Concurrency"
 
 func TestPairsCoverEveryOption(t *testing.T) {
 	t.Parallel()
-	// sql/tests/journal has each way to cancel a job with OnCancel. Parameters only decides the stored form of a payload, which
-	// sql/tests/jobs/job_parameters.sql checks for each way to create a job.
-	covered := workerOptions + " OnCancel Parameters"
+	// sql/tests/journal has each way to cancel a job with OnCancel, and to end one with a Mailbox. Parameters only decides the stored
+	// form of a payload, which sql/tests/jobs/job_parameters.sql checks for each way to create a job.
+	covered := workerOptions + " OnCancel Parameters Mailbox"
 	for _, option := range pairOptions {
 		covered += " " + option.covers
 	}

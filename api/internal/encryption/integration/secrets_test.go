@@ -71,6 +71,7 @@ var markedRequests = map[string][]string{
 		`{"calls":[{"record":{HELD,"name":"a","value":MARK}},{"record":{HELD,"name":"b","error":MARK}}]}`},
 	"POST /api/v1/journal/spawn":            {`{HELD,"name":"a","queue":"QUEUE","position":0,"jobs":[{"payload":MARK,"unique":true},{"payload":1}],"items":[null,MARK]}`},
 	"POST /api/v1/jobs/{reference}/signals": {`{"name":"go","value":MARK}`},
+	"POST /api/v1/jobs/{reference}/mailbox": {`{"value":MARK}`},
 }
 
 // takesPayload reports whether a part of the OpenAPI document has such a member outside a definition, which is code.
@@ -106,7 +107,7 @@ func TestNoPlaintextOfAnEncryptedTaskReachesPostgreSQL(t *testing.T) {
 			n++
 			queue, from := fmt.Sprint("task", n), len(record.String())
 			isMessage := regexp.MustCompile(`/(push|timers|transaction|cycle)$`).MatchString(route) // which a unique task would refuse
-			ts.Do("PUT", "/api/v1/resources/queues/"+queue+"/definition", fmt.Sprintf(`{"retryLimit":0,"jobs":{"unique":%t}}`, !isMessage))
+			ts.Do("PUT", "/api/v1/resources/queues/"+queue+"/definition", fmt.Sprintf(`{"retryLimit":0,"jobs":{"mailbox":true,"unique":%t}}`, !isMessage))
 			ts.Do("PUT", "/api/v1/resources/queues/"+queue+".on_failure/definition", `{}`)
 			reference := ts.Push(apitest.Items(`{"queue":"` + queue + `","payload":"visible","applyDefinition":false}`))[0].Reference
 			held := ts.Take(queue, "").Messages[0]

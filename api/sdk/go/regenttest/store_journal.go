@@ -39,6 +39,7 @@ type journal struct {
 	awaiting *rest.JournalEntry
 	// hasNewWait means that the current attempt has begun that wait.
 	hasNewWait bool
+	mailbox    mailbox
 }
 
 // journalRequest has the members of the requests of all routes under /journal, and of a signal.
@@ -117,7 +118,7 @@ func (s *store) answerJournal(route string, r *http.Request) (status int, body a
 	return s.answerCall(route, request.journalRequest)
 }
 
-// answerCall serves the calls open, record, await and reopen.
+// answerCall serves the calls open, record, await, end-mailbox and reopen.
 func (s *store) answerCall(action string, request journalRequest) (status int, body any) {
 	j := s.at(request.Offset)
 	if j == nil || !j.isRunning() {
@@ -133,9 +134,14 @@ func (s *store) answerCall(action string, request journalRequest) (status int, b
 			return j.recordPatch(request)
 		}
 		return j.await(request)
+	case "end-mailbox":
+		j.mailbox.hasEnded = true
+		return http.StatusOK, rest.EndMailboxResponse{Unread: int64(len(j.unread()))}
 	default:
 		e := j.entry(request.Kind, request.Name, request.Number)
-		j.marked = append(j.marked, e)
+		if e.Kind != "mailbox_wait" || e.State != "completed" { // such a wait keeps its value
+			j.marked = append(j.marked, e)
+		}
 		if e.Kind == "signal_wait" && e.State == "completed" {
 			j.marked = append(j.marked, j.entry("signal", e.Name, 0))
 		}
@@ -148,7 +154,7 @@ func (j *job) open() map[string]any {
 	isOpen := func(e rest.JournalEntry) bool {
 		return e.State == "waiting" || e.State == "started" || e.State == "retrying"
 	}
-	ended := slices.DeleteFunc(j.listEntries(), func(e rest.JournalEntry) bool { return e.Kind == "signal" || isOpen(e) })
+	ended := slices.DeleteFunc(j.listEntries(), func(e rest.JournalEntry) bool { return isSent(&e) || isOpen(e) })
 	retrying := slices.DeleteFunc(j.listEntries(), func(e rest.JournalEntry) bool { return !isOpen(e) })
 	response := map[string]any{"journalId": j.id, "entries": ended, "retrying": retrying}
 	if !haveEnded(j.forgottenChildren) {
@@ -200,7 +206,7 @@ func (j *journal) hasPassed(nextCall int32) bool {
 	var previous int32
 	var spawnsEnded time.Time
 	for _, e := range j.entries {
-		if e.Kind == "signal" || e.Kind == "patch" {
+		if isSent(e) || e.Kind == "patch" {
 			continue
 		}
 		if *e.Call >= nextCall && e.CreatedAt.After(spawnsEnded) {
@@ -218,6 +224,12 @@ func (j *job) await(request journalRequest) (status int, body any) {
 	if sp := j.spawns[request.Name]; request.Kind == "child_wait" && j.Ordered && sp.task == j.Task && sp.counts().Unfinished > 0 {
 		return refusal(http.StatusBadRequest, "QN400", fmt.Sprintf("the job cannot wait for the children %q, because they are jobs of its own ordered task", request.Name))
 	}
+	if request.Kind == "mailbox_wait" {
+		if j.hasClosedMailbox() {
+			return refusal(http.StatusBadRequest, "QN400", fmt.Sprintf("the job cannot receive %q, because it has closed its mailbox", request.Name))
+		}
+		j.mailbox.hasEnded = false
+	}
 	e := j.entry(request.Kind, request.Name, request.Number)
 	isNew := e == nil
 	if isNew {
@@ -234,6 +246,7 @@ func (j *job) await(request journalRequest) (status int, body any) {
 	}
 	if e.State, e.Value = j.outcomeOf(e); e.State != "waiting" {
 		e.EndedAt = new(time.Now())
+		j.takeValues(e)
 		if e.Kind == "child_wait" && e.State == "completed" {
 			e.Error = j.spawns[e.Name].firstError()
 		}
@@ -264,6 +277,12 @@ func (j *journal) outcomeOf(wait *rest.JournalEntry) (state string, value json.R
 		if signal := j.entry("signal", wait.Name, 0); signal != nil && !isLate(&signal.CreatedAt) {
 			return "completed", signal.Value
 		}
+	case "mailbox_wait":
+		if unread := j.unread(); len(unread) > 0 && !isLate(&unread[0].CreatedAt) {
+			return "completed", unread[0].Value
+		}
+	case "mailbox_close":
+		return "completed", nil
 	case "child_wait":
 		sp := j.spawns[wait.Name]
 		if n := sp.counts(); n.Unfinished == 0 && !slices.ContainsFunc(sp.children, func(c *job) bool { return isLate(c.status.FinishedAt) }) {
@@ -300,13 +319,15 @@ func (j *journal) listEntries() []rest.JournalEntry {
 	return entries
 }
 
-// answerAboutSteps serves the routes signals, journal and children of a job, which may be nil. The mutex must be held.
+// answerAboutSteps serves the routes signals, mailbox, journal and children of a job, which may be nil. The mutex must be held.
 func (j *job) answerAboutSteps(action string, r *http.Request) (status int, body any) {
 	switch {
 	case j == nil || j.wasTimer && j.hasEnded(): // a canceled timer leaves no stored job
 		return refusal(http.StatusNotFound, "QN404", "the job is unknown")
 	case action == "signals":
 		return j.signal(r)
+	case action == "mailbox":
+		return j.send(r)
 	case action == "journal":
 		return http.StatusOK, rest.JournalPage{Entries: j.listEntries()}
 	case j.spawns[r.URL.Query().Get("name")] == nil:

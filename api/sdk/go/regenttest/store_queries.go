@@ -130,7 +130,7 @@ func (j *job) belongsToHook() bool { return j != nil && (j.hookOf != nil || j.pa
 
 // reasonToKeep returns why a change leaves a job that it counts, or "".
 func (s *store) reasonToKeep(action string, q query, j *job) string {
-	isNamed := func(e *rest.JournalEntry) bool { return e.Name == q.FromStep && e.Kind != "signal" }
+	isNamed := func(e *rest.JournalEntry) bool { return e.Name == q.FromStep && !isSent(e) }
 	switch {
 	case j.state() != rest.JobDeadLetter, action == "cancel" && j.cancelsAsDeadLetter():
 		return ""
@@ -151,8 +151,8 @@ func (s *store) reasonToKeep(action string, q query, j *job) string {
 // keepsFailure reports whether a redrive, or a rewind unless fromStep is empty, would keep the failure that has ended a job.
 func (j *job) keepsFailure(fromStep string) bool {
 	endsJob := isFailure
-	if !slices.ContainsFunc(j.entries, isFailure) { // a signal has had the wrong type
-		endsJob = func(e *rest.JournalEntry) bool { return e.Kind == "signal_wait" }
+	if !slices.ContainsFunc(j.entries, isFailure) { // a value has had the wrong type
+		endsJob = func(e *rest.JournalEntry) bool { return e.Kind == "signal_wait" || e.Kind == "mailbox_wait" }
 	}
 	return strings.Contains(*cmp.Or(j.status.LastError, new("")), "a redrive needs FromStep") &&
 		(fromStep == "" || !slices.ContainsFunc(j.forgotten(fromStep), endsJob))

@@ -31,7 +31,7 @@ func (s *store) answerRedrive(j *job, r *http.Request) (status int, body any) {
 	case s.holder(j) != nil:
 		return refusal(http.StatusConflict, "QN409", keyIsHeld)
 	}
-	isNamed := func(e *rest.JournalEntry) bool { return e.Name == request.FromStep && e.Kind != "signal" }
+	isNamed := func(e *rest.JournalEntry) bool { return e.Name == request.FromStep && !isSent(e) }
 	if request.FromStep != "" && !slices.ContainsFunc(j.entries, isNamed) {
 		return refusal(http.StatusBadRequest, "QN400", fmt.Sprintf("the job has no step, wait or spawn %q", request.FromStep))
 	}
@@ -51,11 +51,11 @@ func (s *store) answerRedrive(j *job, r *http.Request) (status int, body any) {
 
 // forgotten returns the entries that a redrive deletes, or a rewind to a step unless that is empty.
 func (j *journal) forgotten(fromStep string) (entries []*rest.JournalEntry) {
-	from := slices.IndexFunc(j.entries, func(e *rest.JournalEntry) bool { return e.Name == fromStep && e.Kind != "signal" })
+	from := slices.IndexFunc(j.entries, func(e *rest.JournalEntry) bool { return e.Name == fromStep && !isSent(e) })
 	for _, e := range j.entries {
-		isLater := from >= 0 && e.Kind != "signal" && rewindOrder(e) >= rewindOrder(j.entries[from]) ||
+		isLater := from >= 0 && !isSent(e) && rewindOrder(e) >= rewindOrder(j.entries[from]) ||
 			from >= 0 && e.Kind == "signal" && e.CreatedAt.After(j.entries[from].CreatedAt)
-		if isLater || e.Name == fromStep || e.State == "retrying" || slices.Contains(j.marked, e) {
+		if isLater || e.Name == fromStep && e.Kind != "mailbox_value" || e.State == "retrying" || slices.Contains(j.marked, e) {
 			entries = append(entries, e)
 		}
 	}
@@ -95,6 +95,7 @@ func (s *store) redrive(j *job, fromStep string) {
 			s.redriveChildren(j.spawns[e.Name])
 		}
 	}
+	j.mailbox.forget(forgotten)
 	j.remove(forgotten...)
 	for _, e := range j.entries { // a spawn must read its items again if a forgotten call was among them
 		if e.Kind == "spawn" && e.EndedAt != nil && slices.ContainsFunc(forgotten, func(f *rest.JournalEntry) bool {

@@ -46,7 +46,7 @@ func (s *store) respond(r *http.Request) (status int, body any) {
 		if r.Method == http.MethodPost && (reference == "query" || reference == "count" || changedStates[reference] != nil) {
 			return s.answerQuery(reference, r)
 		}
-		if action == "signals" || action == "journal" || action == "children" {
+		if action == "signals" || action == "mailbox" || action == "journal" || action == "children" {
 			return s.find(reference).answerAboutSteps(action, r)
 		}
 		if action == "redrive" {

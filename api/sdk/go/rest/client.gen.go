@@ -19,16 +19,22 @@ import (
 
 // Defines values for AwaitRequestKind.
 const (
-	AwaitRequestKindChildWait  AwaitRequestKind = "child_wait"
-	AwaitRequestKindPatch      AwaitRequestKind = "patch"
-	AwaitRequestKindSignalWait AwaitRequestKind = "signal_wait"
-	AwaitRequestKindSleep      AwaitRequestKind = "sleep"
+	AwaitRequestKindChildWait    AwaitRequestKind = "child_wait"
+	AwaitRequestKindMailboxClose AwaitRequestKind = "mailbox_close"
+	AwaitRequestKindMailboxWait  AwaitRequestKind = "mailbox_wait"
+	AwaitRequestKindPatch        AwaitRequestKind = "patch"
+	AwaitRequestKindSignalWait   AwaitRequestKind = "signal_wait"
+	AwaitRequestKindSleep        AwaitRequestKind = "sleep"
 )
 
 // Valid indicates whether the value is a known member of the AwaitRequestKind enum.
 func (e AwaitRequestKind) Valid() bool {
 	switch e {
 	case AwaitRequestKindChildWait:
+		return true
+	case AwaitRequestKindMailboxClose:
+		return true
+	case AwaitRequestKindMailboxWait:
 		return true
 	case AwaitRequestKindPatch:
 		return true
@@ -679,15 +685,18 @@ func (e RedriveResultResult) Valid() bool {
 
 // Defines values for ReopenRequestKind.
 const (
-	ReopenRequestKindChildWait  ReopenRequestKind = "child_wait"
-	ReopenRequestKindSignalWait ReopenRequestKind = "signal_wait"
-	ReopenRequestKindStep       ReopenRequestKind = "step"
+	ReopenRequestKindChildWait   ReopenRequestKind = "child_wait"
+	ReopenRequestKindMailboxWait ReopenRequestKind = "mailbox_wait"
+	ReopenRequestKindSignalWait  ReopenRequestKind = "signal_wait"
+	ReopenRequestKindStep        ReopenRequestKind = "step"
 )
 
 // Valid indicates whether the value is a known member of the ReopenRequestKind enum.
 func (e ReopenRequestKind) Valid() bool {
 	switch e {
 	case ReopenRequestKindChildWait:
+		return true
+	case ReopenRequestKindMailboxWait:
 		return true
 	case ReopenRequestKindSignalWait:
 		return true
@@ -1177,12 +1186,12 @@ type AwaitRequest struct {
 	// LeaseID The value from the popped message.
 	LeaseID string `json:"leaseId"`
 
-	// Name The name of the sleep, signal, spawn or patch.
+	// Name The name of the sleep, signal, spawn, patch or mailbox_wait. That of a mailbox_close is close_mailbox.
 	//
 	// Example: approved
 	Name string `json:"name"`
 
-	// Number How often the job's function has already waited for this signal or these children.
+	// Number How often the job's function has already waited for this signal or these children, or for a value under this name.
 	Number *int32 `json:"number,omitempty"`
 
 	// Offset The value from the popped message.
@@ -2192,6 +2201,12 @@ type DoctorReport struct {
 	Total int64 `json:"total"`
 }
 
+// EndMailboxResponse defines model for EndMailboxResponse.
+type EndMailboxResponse struct {
+	// Unread The number of values that the job has not received.
+	Unread int64 `json:"unread"`
+}
+
 // EnqueueRequest defines model for EnqueueRequest.
 type EnqueueRequest struct {
 	// ApplyDefinition A caller that has the task's code sends false, and then only the given options apply.
@@ -2915,7 +2930,7 @@ type JobState string
 
 // JobAwaiting defines model for JobAwaiting.
 type JobAwaiting struct {
-	// Kind One of sleep, signal_wait and child_wait.
+	// Kind One of sleep, signal_wait, mailbox_wait and child_wait.
 	//
 	// Example: signal_wait
 	Kind string `json:"kind"`
@@ -2956,7 +2971,9 @@ type JobCounts struct {
 
 // JobDetails defines model for JobDetails.
 type JobDetails struct {
-	Awaiting *JobAwaiting `json:"awaiting,omitempty"`
+	// AcceptsValues Whether it has a mailbox that is open.
+	AcceptsValues *bool        `json:"acceptsValues,omitempty"`
+	Awaiting      *JobAwaiting `json:"awaiting,omitempty"`
 
 	// CreatedAt When its message or timer was stored.
 	CreatedAt *time.Time `json:"createdAt,omitempty"`
@@ -2983,6 +3000,25 @@ type JobDetails struct {
 	//
 	// Example: emails
 	Task string `json:"task"`
+}
+
+// JobLease defines model for JobLease.
+type JobLease struct {
+	// ConsumerGroup Group that received the message.
+	//
+	// Example: billing
+	ConsumerGroup *string `json:"consumerGroup,omitempty"`
+
+	// LeaseID The value from the popped message.
+	LeaseID string `json:"leaseId"`
+
+	// Offset The value from the popped message.
+	Offset int64 `json:"offset"`
+
+	// PartitionID The value from the popped message.
+	//
+	// Example: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+	PartitionID string `json:"partitionId"`
 }
 
 // JobPage defines model for JobPage.
@@ -3066,6 +3102,9 @@ type JobRules struct {
 	//
 	// Example: 300000
 	ExpiresMs *int64 `json:"expiresMs,omitempty"`
+
+	// Mailbox Each job has a mailbox, which its worker closes before it completes the job.
+	Mailbox *bool `json:"mailbox,omitempty"`
 
 	// NeedsPartition The code computes a partition, so other callers must give it.
 	NeedsPartition *bool `json:"needsPartition,omitempty"`
@@ -3313,7 +3352,7 @@ type JobWait struct {
 	// BlockedBy The reference of the job that must finish first.
 	BlockedBy *string `json:"blockedBy,omitempty"`
 
-	// Cause One of scheduled, paused, no_worker, no_key, backoff, behind, limit, delay, sleep, signal, children and ready, or for a canceling job running, children and hook. Later releases may add others.
+	// Cause One of scheduled, paused, no_worker, no_key, backoff, behind, limit, delay, sleep, signal, mailbox, children and ready, or for a canceling job running, children and hook. Later releases may add others.
 	//
 	// Example: no_worker
 	Cause string `json:"cause"`
@@ -3379,7 +3418,7 @@ type JournalEntry struct {
 	// Errors How often a step that is retrying or has failed has had an error.
 	Errors *int32 `json:"errors,omitempty"`
 
-	// Kind One of step, sleep, signal, signal_wait, spawn, child_wait and patch. Later releases may add others.
+	// Kind One of step, sleep, signal, signal_wait, spawn, child_wait, patch, mailbox_value, mailbox_wait and mailbox_close. Later releases may add others.
 	//
 	// Example: step
 	Kind string `json:"kind"`
@@ -3387,13 +3426,16 @@ type JournalEntry struct {
 	// Name Example: charge
 	Name string `json:"name"`
 
-	// Number Counts from 0 the waits for the same signal or children. It is 0 for the other kinds.
+	// Number Counts from 0 the waits for the same signal or children, or for a value under the same name. It is 0 for the other kinds.
 	Number int32 `json:"number"`
 
 	// Outputs Only for a worker, and only if a child_wait has few and small outputs: those of all its children, in order.
 	Outputs []json.RawMessage `json:"outputs,omitempty"`
 
-	// State One of completed, retrying and failed (a step), waiting, timed_out (a wait) and started (a spawn that has not read all of its items).
+	// Returned Only for a worker: the values that a mailbox_close returns, in order.
+	Returned *[]MailboxValue `json:"returned,omitempty"`
+
+	// State One of completed, retrying and failed (a step), waiting, timed_out (a wait) and started (a spawn that has not read all of its items). A mailbox_value is unread, received, or returned by mailbox_close.
 	//
 	// Example: completed
 	State string `json:"state"`
@@ -3401,7 +3443,7 @@ type JournalEntry struct {
 	// Until When a sleep ends, or a wait times out.
 	Until *time.Time `json:"until,omitempty"`
 
-	// Value The result of a step, the value of a signal or the answer of a patch. A completed child_wait has an object with the numbers completed and failed, and the task of the children.
+	// Value The result of a step, the value of a signal or the answer of a patch. A mailbox_value, whose name is its id, and the wait that has received it have that value; a mailbox_close has the number of values that it has returned. A completed child_wait has an object with the numbers completed and failed, and the task of the children.
 	Value json.RawMessage `json:"value,omitempty"`
 }
 
@@ -4005,6 +4047,11 @@ type LocatedJobs struct {
 // LoggedOut defines model for LoggedOut.
 type LoggedOut struct {
 	Ok bool `json:"ok"`
+}
+
+// MailboxValue defines model for MailboxValue.
+type MailboxValue struct {
+	Value any `json:"value"`
 }
 
 // MaintenanceStatus defines model for MaintenanceStatus.
@@ -4966,7 +5013,7 @@ type PoppedMessage struct {
 	// Handling With separateLeases, on the first message of a lease. singly: the batch has failed as a whole, so handle its messages one at a time. alone: the message may have crashed a consumer; see isolateCrashes.
 	Handling *string `json:"handling,omitempty"`
 
-	// HasJournal The job has recorded a step, wait or spawn, so code without steps must not run it.
+	// HasJournal The job has recorded a step, wait or spawn, or has a value in its mailbox, so code without steps must not run it.
 	HasJournal *bool `json:"hasJournal,omitempty"`
 
 	// Headers Absent if the message has none. Names that start with regent- are added by Regent.
@@ -7108,6 +7155,23 @@ type SegmentPlace struct {
 
 	// Seq First offset of its segment.
 	Seq int64 `json:"seq"`
+}
+
+// SendRequest defines model for SendRequest.
+type SendRequest struct {
+	// ID The job keeps the first value with each id, which makes the request safe to retry. It is not encrypted.
+	//
+	// Example: message-17
+	ID *string `json:"id,omitempty"`
+
+	// Value Any JSON value of at most 1 MiB; by default null.
+	Value any `json:"value,omitempty"`
+}
+
+// SendResponse defines model for SendResponse.
+type SendResponse struct {
+	// Duplicate Whether the job already had a value with this id, which it keeps.
+	Duplicate bool `json:"duplicate"`
 }
 
 // ServerStatus defines model for ServerStatus.
@@ -10374,6 +10438,9 @@ type RerunJobsJSONRequestBody = JobStepRequest
 // RetryJobsJSONRequestBody defines body for RetryJobs for application/json ContentType.
 type RetryJobsJSONRequestBody = JobStepRequest
 
+// SendToJobJSONRequestBody defines body for SendToJob for application/json ContentType.
+type SendToJobJSONRequestBody = SendRequest
+
 // RedriveJobJSONRequestBody defines body for RedriveJob for application/json ContentType.
 type RedriveJobJSONRequestBody = RedriveJobRequest
 
@@ -10385,6 +10452,9 @@ type AwaitEntryJSONRequestBody = AwaitRequest
 
 // ApplyJournalCallsJSONRequestBody defines body for ApplyJournalCalls for application/json ContentType.
 type ApplyJournalCallsJSONRequestBody = JournalBatchRequest
+
+// EndMailboxJSONRequestBody defines body for EndMailbox for application/json ContentType.
+type EndMailboxJSONRequestBody = JobLease
 
 // OpenJournalJSONRequestBody defines body for OpenJournal for application/json ContentType.
 type OpenJournalJSONRequestBody = OpenJournalRequest
@@ -11524,6 +11594,24 @@ type ClientInterface interface {
 	// Corresponds with GET /api/v1/jobs/{reference}/journal (the `GetJournal` operationId).
 	GetJournal(ctx context.Context, reference string, params *GetJournalParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
+	// SendToJobWithBody Send a value to the mailbox of a job
+	//
+	// The job receives each value once, in order, even if it is now delayed or a dead letter. A new value gets 409 if the task has no mailbox, or if the job has closed it, has ended or is being canceled. It gets 413 if the job's journal has no room.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /api/v1/jobs/{reference}/mailbox (the `SendToJob` operationId).
+	SendToJobWithBody(ctx context.Context, reference string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// SendToJob Send a value to the mailbox of a job
+	//
+	// The job receives each value once, in order, even if it is now delayed or a dead letter. A new value gets 409 if the task has no mailbox, or if the job has closed it, has ended or is being canceled. It gets 413 if the job's journal has no room.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /api/v1/jobs/{reference}/mailbox (the `SendToJob` operationId).
+	SendToJob(ctx context.Context, reference string, body SendToJobJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
 	// RedriveJobWithBody Run a job that is a dead letter again
 	//
 	// A job with steps forgets the failure that has ended it, and with fromStep also that entry and all later ones. Returns 409 unless the job is a dead letter.
@@ -11567,18 +11655,18 @@ type ClientInterface interface {
 	// Corresponds with POST /api/v1/jobs/{reference}/signals (the `SignalJob` operationId).
 	SignalJob(ctx context.Context, reference string, body SignalJobJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// AwaitEntryWithBody Wait for a time, a signal or children, or record a patch
+	// AwaitEntryWithBody Wait for a time, a signal, a value or children, record a patch, or close the mailbox
 	//
-	// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. A patch completes at once. Its value is false if the job already had a step, wait or spawn from call on when it first asked, and otherwise true. Returns 409 without the lease. The request is safe to retry.
+	// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. A patch completes at once. Its value is false if the job already had a step, wait or spawn from call on when it first asked, and otherwise true. A mailbox_wait receives the next value of the mailbox. A mailbox_close completes at once, and returns the unread values. Returns 409 without the lease. The request is safe to retry.
 	//
 	// Takes any type of body and a specified content type.
 	//
 	// Corresponds with POST /api/v1/journal/await (the `AwaitEntry` operationId).
 	AwaitEntryWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// AwaitEntry Wait for a time, a signal or children, or record a patch
+	// AwaitEntry Wait for a time, a signal, a value or children, record a patch, or close the mailbox
 	//
-	// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. A patch completes at once. Its value is false if the job already had a step, wait or spawn from call on when it first asked, and otherwise true. Returns 409 without the lease. The request is safe to retry.
+	// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. A patch completes at once. Its value is false if the job already had a step, wait or spawn from call on when it first asked, and otherwise true. A mailbox_wait receives the next value of the mailbox. A mailbox_close completes at once, and returns the unread values. Returns 409 without the lease. The request is safe to retry.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -11602,6 +11690,24 @@ type ClientInterface interface {
 	//
 	// Corresponds with POST /api/v1/journal/batch (the `ApplyJournalCalls` operationId).
 	ApplyJournalCalls(ctx context.Context, body ApplyJournalCallsJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// EndMailboxWithBody Close the mailbox of a job whose function has returned
+	//
+	// A worker sends it before it completes a job of a task with a mailbox, unless the function has closed that. If values are unread, it must make the job a dead letter instead. Returns 409 without the lease. The request is safe to retry.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /api/v1/journal/end-mailbox (the `EndMailbox` operationId).
+	EndMailboxWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// EndMailbox Close the mailbox of a job whose function has returned
+	//
+	// A worker sends it before it completes a job of a task with a mailbox, unless the function has closed that. If values are unread, it must make the job a dead letter instead. Returns 409 without the lease. The request is safe to retry.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /api/v1/journal/end-mailbox (the `EndMailbox` operationId).
+	EndMailbox(ctx context.Context, body EndMailboxJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// OpenJournalWithBody Get the entries that a job replays
 	//
@@ -14216,6 +14322,44 @@ func (c *Client) GetJournal(ctx context.Context, reference string, params *GetJo
 	return c.Client.Do(req)
 }
 
+// SendToJobWithBody Send a value to the mailbox of a job
+//
+// The job receives each value once, in order, even if it is now delayed or a dead letter. A new value gets 409 if the task has no mailbox, or if the job has closed it, has ended or is being canceled. It gets 413 if the job's journal has no room.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /api/v1/jobs/{reference}/mailbox (the `SendToJob` operationId).
+func (c *Client) SendToJobWithBody(ctx context.Context, reference string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewSendToJobRequestWithBody(c.Server, reference, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// SendToJob Send a value to the mailbox of a job
+//
+// The job receives each value once, in order, even if it is now delayed or a dead letter. A new value gets 409 if the task has no mailbox, or if the job has closed it, has ended or is being canceled. It gets 413 if the job's journal has no room.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /api/v1/jobs/{reference}/mailbox (the `SendToJob` operationId).
+func (c *Client) SendToJob(ctx context.Context, reference string, body SendToJobJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewSendToJobRequest(c.Server, reference, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
 // RedriveJobWithBody Run a job that is a dead letter again
 //
 // A job with steps forgets the failure that has ended it, and with fromStep also that entry and all later ones. Returns 409 unless the job is a dead letter.
@@ -14309,9 +14453,9 @@ func (c *Client) SignalJob(ctx context.Context, reference string, body SignalJob
 	return c.Client.Do(req)
 }
 
-// AwaitEntryWithBody Wait for a time, a signal or children, or record a patch
+// AwaitEntryWithBody Wait for a time, a signal, a value or children, record a patch, or close the mailbox
 //
-// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. A patch completes at once. Its value is false if the job already had a step, wait or spawn from call on when it first asked, and otherwise true. Returns 409 without the lease. The request is safe to retry.
+// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. A patch completes at once. Its value is false if the job already had a step, wait or spawn from call on when it first asked, and otherwise true. A mailbox_wait receives the next value of the mailbox. A mailbox_close completes at once, and returns the unread values. Returns 409 without the lease. The request is safe to retry.
 //
 // Takes any type of body and a specified content type.
 //
@@ -14328,9 +14472,9 @@ func (c *Client) AwaitEntryWithBody(ctx context.Context, contentType string, bod
 	return c.Client.Do(req)
 }
 
-// AwaitEntry Wait for a time, a signal or children, or record a patch
+// AwaitEntry Wait for a time, a signal, a value or children, record a patch, or close the mailbox
 //
-// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. A patch completes at once. Its value is false if the job already had a step, wait or spawn from call on when it first asked, and otherwise true. Returns 409 without the lease. The request is safe to retry.
+// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. A patch completes at once. Its value is false if the job already had a step, wait or spawn from call on when it first asked, and otherwise true. A mailbox_wait receives the next value of the mailbox. A mailbox_close completes at once, and returns the unread values. Returns 409 without the lease. The request is safe to retry.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -14375,6 +14519,44 @@ func (c *Client) ApplyJournalCallsWithBody(ctx context.Context, contentType stri
 // Corresponds with POST /api/v1/journal/batch (the `ApplyJournalCalls` operationId).
 func (c *Client) ApplyJournalCalls(ctx context.Context, body ApplyJournalCallsJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
 	req, err := NewApplyJournalCallsRequest(c.Server, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// EndMailboxWithBody Close the mailbox of a job whose function has returned
+//
+// A worker sends it before it completes a job of a task with a mailbox, unless the function has closed that. If values are unread, it must make the job a dead letter instead. Returns 409 without the lease. The request is safe to retry.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /api/v1/journal/end-mailbox (the `EndMailbox` operationId).
+func (c *Client) EndMailboxWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewEndMailboxRequestWithBody(c.Server, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// EndMailbox Close the mailbox of a job whose function has returned
+//
+// A worker sends it before it completes a job of a task with a mailbox, unless the function has closed that. If values are unread, it must make the job a dead letter instead. Returns 409 without the lease. The request is safe to retry.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /api/v1/journal/end-mailbox (the `EndMailbox` operationId).
+func (c *Client) EndMailbox(ctx context.Context, body EndMailboxJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewEndMailboxRequest(c.Server, body)
 	if err != nil {
 		return nil, err
 	}
@@ -21131,6 +21313,53 @@ func NewGetJournalRequest(server string, reference string, params *GetJournalPar
 	return req, nil
 }
 
+// NewSendToJobRequest calls the generic SendToJob builder with application/json body
+func NewSendToJobRequest(server string, reference string, body SendToJobJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := runtime.JSONMarshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewSendToJobRequestWithBody(server, reference, "application/json", bodyReader)
+}
+
+// NewSendToJobRequestWithBody constructs an http.Request for the SendToJob method, with any body, and a specified content type
+func NewSendToJobRequestWithBody(server string, reference string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "reference", reference, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := "/api/v1/jobs/" + pathParam0 + "/mailbox"
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
 // NewRedriveJobRequest calls the generic RedriveJob builder with application/json body
 func NewRedriveJobRequest(server string, reference string, body RedriveJobJSONRequestBody) (*http.Request, error) {
 	var bodyReader io.Reader
@@ -21347,6 +21576,46 @@ func NewApplyJournalCallsRequestWithBody(server string, contentType string, body
 	}
 
 	operationPath := "/api/v1/journal/batch"
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
+// NewEndMailboxRequest calls the generic EndMailbox builder with application/json body
+func NewEndMailboxRequest(server string, body EndMailboxJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := runtime.JSONMarshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewEndMailboxRequestWithBody(server, "application/json", bodyReader)
+}
+
+// NewEndMailboxRequestWithBody constructs an http.Request for the EndMailbox method, with any body, and a specified content type
+func NewEndMailboxRequestWithBody(server string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := "/api/v1/journal/end-mailbox"
 	if operationPath[0] == '/' {
 		operationPath = "." + operationPath
 	}
@@ -28417,6 +28686,24 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with GET /api/v1/jobs/{reference}/journal (the `GetJournal` operationId).
 	GetJournalWithResponse(ctx context.Context, reference string, params *GetJournalParams, reqEditors ...RequestEditorFn) (*GetJournalReply, error)
 
+	// SendToJobWithBodyWithResponse Send a value to the mailbox of a job
+	//
+	// The job receives each value once, in order, even if it is now delayed or a dead letter. A new value gets 409 if the task has no mailbox, or if the job has closed it, has ended or is being canceled. It gets 413 if the job's journal has no room.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/jobs/{reference}/mailbox (the `SendToJob` operationId).
+	SendToJobWithBodyWithResponse(ctx context.Context, reference string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*SendToJobReply, error)
+
+	// SendToJobWithResponse Send a value to the mailbox of a job
+	//
+	// The job receives each value once, in order, even if it is now delayed or a dead letter. A new value gets 409 if the task has no mailbox, or if the job has closed it, has ended or is being canceled. It gets 413 if the job's journal has no room.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/jobs/{reference}/mailbox (the `SendToJob` operationId).
+	SendToJobWithResponse(ctx context.Context, reference string, body SendToJobJSONRequestBody, reqEditors ...RequestEditorFn) (*SendToJobReply, error)
+
 	// RedriveJobWithBodyWithResponse Run a job that is a dead letter again
 	//
 	// A job with steps forgets the failure that has ended it, and with fromStep also that entry and all later ones. Returns 409 unless the job is a dead letter.
@@ -28462,18 +28749,18 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with POST /api/v1/jobs/{reference}/signals (the `SignalJob` operationId).
 	SignalJobWithResponse(ctx context.Context, reference string, body SignalJobJSONRequestBody, reqEditors ...RequestEditorFn) (*SignalJobReply, error)
 
-	// AwaitEntryWithBodyWithResponse Wait for a time, a signal or children, or record a patch
+	// AwaitEntryWithBodyWithResponse Wait for a time, a signal, a value or children, record a patch, or close the mailbox
 	//
-	// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. A patch completes at once. Its value is false if the job already had a step, wait or spawn from call on when it first asked, and otherwise true. Returns 409 without the lease. The request is safe to retry.
+	// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. A patch completes at once. Its value is false if the job already had a step, wait or spawn from call on when it first asked, and otherwise true. A mailbox_wait receives the next value of the mailbox. A mailbox_close completes at once, and returns the unread values. Returns 409 without the lease. The request is safe to retry.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with POST /api/v1/journal/await (the `AwaitEntry` operationId).
 	AwaitEntryWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*AwaitEntryReply, error)
 
-	// AwaitEntryWithResponse Wait for a time, a signal or children, or record a patch
+	// AwaitEntryWithResponse Wait for a time, a signal, a value or children, record a patch, or close the mailbox
 	//
-	// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. A patch completes at once. Its value is false if the job already had a step, wait or spawn from call on when it first asked, and otherwise true. Returns 409 without the lease. The request is safe to retry.
+	// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. A patch completes at once. Its value is false if the job already had a step, wait or spawn from call on when it first asked, and otherwise true. A mailbox_wait receives the next value of the mailbox. A mailbox_close completes at once, and returns the unread values. Returns 409 without the lease. The request is safe to retry.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -28497,6 +28784,24 @@ type ClientWithResponsesInterface interface {
 	//
 	// Corresponds with POST /api/v1/journal/batch (the `ApplyJournalCalls` operationId).
 	ApplyJournalCallsWithResponse(ctx context.Context, body ApplyJournalCallsJSONRequestBody, reqEditors ...RequestEditorFn) (*ApplyJournalCallsReply, error)
+
+	// EndMailboxWithBodyWithResponse Close the mailbox of a job whose function has returned
+	//
+	// A worker sends it before it completes a job of a task with a mailbox, unless the function has closed that. If values are unread, it must make the job a dead letter instead. Returns 409 without the lease. The request is safe to retry.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/journal/end-mailbox (the `EndMailbox` operationId).
+	EndMailboxWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*EndMailboxReply, error)
+
+	// EndMailboxWithResponse Close the mailbox of a job whose function has returned
+	//
+	// A worker sends it before it completes a job of a task with a mailbox, unless the function has closed that. If values are unread, it must make the job a dead letter instead. Returns 409 without the lease. The request is safe to retry.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/journal/end-mailbox (the `EndMailbox` operationId).
+	EndMailboxWithResponse(ctx context.Context, body EndMailboxJSONRequestBody, reqEditors ...RequestEditorFn) (*EndMailboxReply, error)
 
 	// OpenJournalWithBodyWithResponse Get the entries that a job replays
 	//
@@ -36108,6 +36413,131 @@ func (r GetJournalReply) ContentType() string {
 	return ""
 }
 
+// SendToJobReply429Headers the declared response headers of an HTTP 429 response for SendToJob
+type SendToJobReply429Headers struct {
+	RetryAfter *int
+}
+
+// SendToJobReply503Headers the declared response headers of an HTTP 503 response for SendToJob
+type SendToJobReply503Headers struct {
+	RetryAfter *int
+}
+
+type SendToJobReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *SendResponse
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON404 the response for an HTTP 404 `application/json` response
+	JSON404 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON409 the response for an HTTP 409 `application/json` response
+	JSON409 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *SendToJobReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *SendToJobReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r SendToJobReply) GetJSON200() *SendResponse {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r SendToJobReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r SendToJobReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r SendToJobReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON404 returns the response for an HTTP 404 `application/json` response
+func (r SendToJobReply) GetJSON404() *Error {
+	return r.JSON404
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r SendToJobReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON409 returns the response for an HTTP 409 `application/json` response
+func (r SendToJobReply) GetJSON409() *Error {
+	return r.JSON409
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r SendToJobReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r SendToJobReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r SendToJobReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r SendToJobReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r SendToJobReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r SendToJobReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r SendToJobReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r SendToJobReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
 // RedriveJobReply429Headers the declared response headers of an HTTP 429 response for RedriveJob
 type RedriveJobReply429Headers struct {
 	RetryAfter *int
@@ -36699,6 +37129,124 @@ func (r ApplyJournalCallsReply) StatusCode() int {
 
 // ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
 func (r ApplyJournalCallsReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// EndMailboxReply429Headers the declared response headers of an HTTP 429 response for EndMailbox
+type EndMailboxReply429Headers struct {
+	RetryAfter *int
+}
+
+// EndMailboxReply503Headers the declared response headers of an HTTP 503 response for EndMailbox
+type EndMailboxReply503Headers struct {
+	RetryAfter *int
+}
+
+type EndMailboxReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *EndMailboxResponse
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON409 the response for an HTTP 409 `application/json` response
+	JSON409 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *EndMailboxReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *EndMailboxReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r EndMailboxReply) GetJSON200() *EndMailboxResponse {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r EndMailboxReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r EndMailboxReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r EndMailboxReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r EndMailboxReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON409 returns the response for an HTTP 409 `application/json` response
+func (r EndMailboxReply) GetJSON409() *Error {
+	return r.JSON409
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r EndMailboxReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r EndMailboxReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r EndMailboxReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r EndMailboxReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r EndMailboxReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r EndMailboxReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r EndMailboxReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r EndMailboxReply) ContentType() string {
 	if r.HTTPResponse != nil {
 		return r.HTTPResponse.Header.Get("Content-Type")
 	}
@@ -49302,6 +49850,36 @@ func (c *ClientWithResponses) GetJournalWithResponse(ctx context.Context, refere
 	return ParseGetJournalReply(rsp)
 }
 
+// SendToJobWithBodyWithResponse Send a value to the mailbox of a job
+//
+// The job receives each value once, in order, even if it is now delayed or a dead letter. A new value gets 409 if the task has no mailbox, or if the job has closed it, has ended or is being canceled. It gets 413 if the job's journal has no room.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/jobs/{reference}/mailbox (the `SendToJob` operationId).
+func (c *ClientWithResponses) SendToJobWithBodyWithResponse(ctx context.Context, reference string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*SendToJobReply, error) {
+	rsp, err := c.SendToJobWithBody(ctx, reference, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseSendToJobReply(rsp)
+}
+
+// SendToJobWithResponse Send a value to the mailbox of a job
+//
+// The job receives each value once, in order, even if it is now delayed or a dead letter. A new value gets 409 if the task has no mailbox, or if the job has closed it, has ended or is being canceled. It gets 413 if the job's journal has no room.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/jobs/{reference}/mailbox (the `SendToJob` operationId).
+func (c *ClientWithResponses) SendToJobWithResponse(ctx context.Context, reference string, body SendToJobJSONRequestBody, reqEditors ...RequestEditorFn) (*SendToJobReply, error) {
+	rsp, err := c.SendToJob(ctx, reference, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseSendToJobReply(rsp)
+}
+
 // RedriveJobWithBodyWithResponse Run a job that is a dead letter again
 //
 // A job with steps forgets the failure that has ended it, and with fromStep also that entry and all later ones. Returns 409 unless the job is a dead letter.
@@ -49377,9 +49955,9 @@ func (c *ClientWithResponses) SignalJobWithResponse(ctx context.Context, referen
 	return ParseSignalJobReply(rsp)
 }
 
-// AwaitEntryWithBodyWithResponse Wait for a time, a signal or children, or record a patch
+// AwaitEntryWithBodyWithResponse Wait for a time, a signal, a value or children, record a patch, or close the mailbox
 //
-// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. A patch completes at once. Its value is false if the job already had a step, wait or spawn from call on when it first asked, and otherwise true. Returns 409 without the lease. The request is safe to retry.
+// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. A patch completes at once. Its value is false if the job already had a step, wait or spawn from call on when it first asked, and otherwise true. A mailbox_wait receives the next value of the mailbox. A mailbox_close completes at once, and returns the unread values. Returns 409 without the lease. The request is safe to retry.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -49392,9 +49970,9 @@ func (c *ClientWithResponses) AwaitEntryWithBodyWithResponse(ctx context.Context
 	return ParseAwaitEntryReply(rsp)
 }
 
-// AwaitEntryWithResponse Wait for a time, a signal or children, or record a patch
+// AwaitEntryWithResponse Wait for a time, a signal, a value or children, record a patch, or close the mailbox
 //
-// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. A patch completes at once. Its value is false if the job already had a step, wait or spawn from call on when it first asked, and otherwise true. Returns 409 without the lease. The request is safe to retry.
+// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. A patch completes at once. Its value is false if the job already had a step, wait or spawn from call on when it first asked, and otherwise true. A mailbox_wait receives the next value of the mailbox. A mailbox_close completes at once, and returns the unread values. Returns 409 without the lease. The request is safe to retry.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -49435,6 +50013,36 @@ func (c *ClientWithResponses) ApplyJournalCallsWithResponse(ctx context.Context,
 		return nil, err
 	}
 	return ParseApplyJournalCallsReply(rsp)
+}
+
+// EndMailboxWithBodyWithResponse Close the mailbox of a job whose function has returned
+//
+// A worker sends it before it completes a job of a task with a mailbox, unless the function has closed that. If values are unread, it must make the job a dead letter instead. Returns 409 without the lease. The request is safe to retry.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/journal/end-mailbox (the `EndMailbox` operationId).
+func (c *ClientWithResponses) EndMailboxWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*EndMailboxReply, error) {
+	rsp, err := c.EndMailboxWithBody(ctx, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseEndMailboxReply(rsp)
+}
+
+// EndMailboxWithResponse Close the mailbox of a job whose function has returned
+//
+// A worker sends it before it completes a job of a task with a mailbox, unless the function has closed that. If values are unread, it must make the job a dead letter instead. Returns 409 without the lease. The request is safe to retry.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/journal/end-mailbox (the `EndMailbox` operationId).
+func (c *ClientWithResponses) EndMailboxWithResponse(ctx context.Context, body EndMailboxJSONRequestBody, reqEditors ...RequestEditorFn) (*EndMailboxReply, error) {
+	rsp, err := c.EndMailbox(ctx, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseEndMailboxReply(rsp)
 }
 
 // OpenJournalWithBodyWithResponse Get the entries that a job replays
@@ -57562,6 +58170,125 @@ func ParseGetJournalReply(rsp *http.Response) (*GetJournalReply, error) {
 	return response, nil
 }
 
+// ParseSendToJobReply parses an HTTP response from a SendToJobWithResponse call
+func ParseSendToJobReply(rsp *http.Response) (*SendToJobReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &SendToJobReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest SendResponse
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 404:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON404 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 409:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON409 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers SendToJobReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers SendToJobReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
 // ParseRedriveJobReply parses an HTTP response from a RedriveJobWithResponse call
 func ParseRedriveJobReply(rsp *http.Response) (*RedriveJobReply, error) {
 	bodyBytes, err := io.ReadAll(rsp.Body)
@@ -58116,6 +58843,118 @@ func ParseApplyJournalCallsReply(rsp *http.Response) (*ApplyJournalCallsReply, e
 		response.Headers429 = &headers
 	case rsp.StatusCode == 503:
 		var headers ApplyJournalCallsReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseEndMailboxReply parses an HTTP response from a EndMailboxWithResponse call
+func ParseEndMailboxReply(rsp *http.Response) (*EndMailboxReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &EndMailboxReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest EndMailboxResponse
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 409:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON409 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers EndMailboxReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers EndMailboxReply503Headers
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {

@@ -12,7 +12,7 @@ import (
 
 // A statement is a part of a drawn program.
 type statement struct {
-	// kind is step, transaction, child, sleep, signal, timeout, patch, together, try or series.
+	// kind is step, transaction, child, sleep, signal, timeout, patch, receive, close, together, try or series.
 	kind, name string
 	// A step or child fails the first flaky times, or until it is repaired if it is broken.
 	flaky      int
@@ -55,14 +55,16 @@ type programDrawer struct {
 func drawProgram(seed uint64) statement {
 	d := &programDrawer{Rand: rand.New(rand.NewPCG(seed, 0))}
 	body := append([]statement{d.named("step"), d.try(2)}, d.statements(1, 2)...)
-	// A patch must be alone, so it precedes any branch that can outlast a caught failure.
+	// A patch or a receive must be alone, so it precedes any branch that can outlast a caught failure.
 	at := slices.IndexFunc(body, func(s statement) bool {
 		return s.kind == "try" && slices.ContainsFunc(s.all(), func(inner statement) bool { return inner.kind == "together" })
 	})
 	if at < 0 {
 		at = len(body)
 	}
-	return statement{kind: "series", body: slices.Insert(body, at, statement{kind: "patch", name: "patch"})}
+	body = slices.Insert(body, at, statement{kind: "patch", name: "patch"}, statement{kind: "receive", name: "second"})
+	body = slices.Insert(body, 1, statement{kind: "receive", name: "first"})
+	return statement{kind: "series", body: append(body, statement{kind: "close", name: "late"})}
 }
 
 func (d *programDrawer) named(kind string) statement {
@@ -129,7 +131,7 @@ type plainRun struct {
 // follow returns completed, failed or stopped, and the position of the last effect that later ones must follow.
 func (r *plainRun) follow(s statement, after int) (ending string, _ int) {
 	switch s.kind {
-	case "sleep", "signal", "patch":
+	case "sleep", "signal", "patch", "receive", "close":
 		return "completed", after
 	case "timeout":
 		return "failed", after

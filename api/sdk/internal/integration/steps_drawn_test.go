@@ -100,7 +100,7 @@ func (env *stepEnvironment) stopAt(t *testing.T, program statement, points []str
 		c.eventually(j.point, func() bool { return j.hasHappened.Load() || j.hasEnded() })
 	}
 	control := func(action string) {
-		for _, task := range []string{"hooked", "plain"} {
+		for _, task := range []string{"chat", "plain"} {
 			require.Equal(t, http.StatusOK, c.request("POST", "/resources/queues/"+task+"/"+action, nil, nil))
 		}
 	}
@@ -129,15 +129,18 @@ type drawnJob struct {
 	// hooks counts the runs of the cancellation hook, and undone the effects that it has found.
 	hooks, undone atomic.Int32
 
+	mailbox drawnMailbox
+
 	ledgerMu sync.Mutex
 	ledger   []string // the steps and children that have succeeded
 }
 
 func startDrawn(c *stepCase, program statement, event, point string, stopping <-chan struct{}) *drawnJob {
-	j := &drawnJob{scriptedJob: c.newJob("hooked"), program: program, event: event, point: point, stopping: stopping}
+	j := &drawnJob{scriptedJob: c.newJob("chat"), program: program, event: event, point: point, stopping: stopping}
 	j.replace(append(j.calls(program), j.at("before end"), value(nil))...)
 	j.cancelHook(do("hook", j.checkHook))
 	j.enqueue()
+	j.offer()
 	return j
 }
 
@@ -149,6 +152,7 @@ func (j *drawnJob) at(point string) op {
 		if j.isRepaired.Load() || j.hasHappened.Swap(true) {
 			return nil
 		}
+		j.offer()
 		switch j.event {
 		case "failure":
 			return []op{fail("it has failed once")}
@@ -197,6 +201,10 @@ func (j *drawnJob) calls(s statement) []op {
 		return []op{before, spawn("plain", s.name, j.c.newJob("plain", j.effect(s)).name), resultOf(s.name)}
 	case "patch":
 		return []op{before, patched(s.name)}
+	case "receive":
+		return []op{before, receive(s.name)}
+	case "close":
+		return []op{before, closeMailbox}
 	case "sleep":
 		return []op{before, sleep(s.name).withMs(100)}
 	case "timeout":
@@ -205,11 +213,14 @@ func (j *drawnJob) calls(s statement) []op {
 	return []op{before, waitForSignal(s.name)}
 }
 
-// hasEnded also sends the signal for which the job waits.
+// hasEnded also sends the signal or value for which the job waits.
 func (j *drawnJob) hasEnded() bool {
 	job := j.explained()
 	if job.Details != nil && job.Details.Awaiting != nil {
 		name := job.Details.Awaiting.Name
+		if job.Details.Awaiting.Kind == "mailbox_wait" {
+			j.offer()
+		}
 		if slices.ContainsFunc(j.program.all(), func(s statement) bool { return s.kind == "signal" && s.name == name }) {
 			j.c.request("POST", "/jobs/"+j.reference()+"/signals", map[string]any{"name": name}, nil) // it may have been canceled meanwhile
 		}
@@ -247,6 +258,7 @@ func (j *drawnJob) checkHook() {
 			return e.Name == name && (e.Kind == "step" && e.State == "completed" || e.Kind == "spawn" && e.Children.Completed == 1)
 		}), "the hook does not find %s", name)
 	}
+	j.checkMailbox()
 	j.undone.Store(int32(len(effects)))
 	j.hooks.Add(1)
 }
@@ -275,11 +287,13 @@ func (j *drawnJob) check() {
 	}
 	earlier := j.effectsSoFar()
 	j.requirePlainRun(job, earlier)
+	j.requireValues(job)
 	if job.State == "dead_letter" {
 		j.isRepaired.Store(true)
 		j.rewind("n1")
 		job = j.end()
 		j.requirePlainRun(job, j.effectsSoFar()[len(earlier):])
+		j.requireValues(job)
 	}
 	require.NotContains(j.c, j.valuesOf("patch"), false, "the job has run no earlier version")
 	written := slices.DeleteFunc(j.effectsSoFar(), func(name string) bool { return !j.isTransaction(name) })

@@ -46,6 +46,8 @@ var sharedTasks = []scriptTask{
 	{Name: "hooked", Steps: true, Hook: true, CancelHook: true},
 	{Name: "hooked-ordered", Steps: true, Key: "orderBy", CancelHook: true},
 	{Name: "hooked-unique", Steps: true, Key: "unique", CancelHook: true},
+	{Name: "chat", Steps: true, Mailbox: true, Hook: true, CancelHook: true},
+	{Name: "secret-chat", Steps: true, Mailbox: true},
 	{Name: "observed", Steps: true},
 	{Name: "secret", Steps: true},
 }
@@ -69,7 +71,7 @@ func runStepScenarios(t *testing.T, workers []language, selects selection) {
 			var cases errgroup.Group // they wait for most of their time, so t.Parallel would allow too few at once
 			cases.SetLimit(12)
 			for _, scenario := range slices.Concat(hookScenarios, childScenarios, stepScenarios, stepErrorScenarios, stepTransactionScenarios, signalScenarios,
-				redriveScenarios, patchScenarios, stepFeatureScenarios, sharedCallScenarios, misuseScenarios()) {
+				redriveScenarios, patchScenarios, mailboxScenarios, stepFeatureScenarios, sharedCallScenarios, misuseScenarios()) {
 				if !selects(scenario.name, l) {
 					continue
 				}

@@ -26,6 +26,7 @@ import (
 type scriptTask struct {
 	Name           string `json:"name"`
 	Steps          bool   `json:"steps"`
+	Mailbox        bool   `json:"mailbox,omitempty"`
 	Key            string `json:"key,omitempty"` // orderBy, partitionBy (with one job for each key at a time) or unique
 	RetryLimit     int    `json:"retryLimit"`
 	Concurrency    int    `json:"concurrency"`
@@ -102,7 +103,7 @@ func (p program) scripts() {
 }
 
 func (a *scriptApplication) options(t scriptTask) regent.TaskOptions[string] {
-	o := regent.TaskOptions[string]{Steps: t.Steps, RetryLimit: &t.RetryLimit, Backoff: time.Millisecond, MaxBackoff: time.Second,
+	o := regent.TaskOptions[string]{Steps: t.Steps, Mailbox: t.Mailbox, RetryLimit: &t.RetryLimit, Backoff: time.Millisecond, MaxBackoff: time.Second,
 		Concurrency: t.Concurrency, MaxConcurrency: t.MaxConcurrency}
 	key := func(job string) string { return strings.Split(job, "#")[0] }
 	switch t.Key {
@@ -239,6 +240,11 @@ func (r scriptRun) execute(ctx context.Context, c op) (any, error) {
 		return nil, regent.Sleep(ctx, c.Name, time.Until(time.UnixMilli(int64(c.Ms))))
 	case "signal":
 		return regent.WaitForSignal[any](ctx, c.Name, millis(c.Ms))
+	case "receive":
+		return regent.Receive[any](ctx, c.Name, millis(c.Ms))
+	case "closeMailbox":
+		values, err := regent.CloseMailbox[any](ctx)
+		return append([]any{}, values...), err
 	}
 	return r.executeForJobs(ctx, c)
 }
@@ -280,6 +286,14 @@ func (r scriptRun) executeForJobs(ctx context.Context, c op) (any, error) {
 			return regent.WithinPgx(r.c, r.tx).SendSignal(ctx, c.Reference, c.Name, c.Value)
 		}
 		return must(r.tasks[c.Task].Job(r.c, c.Reference)).SendSignal(ctx, c.Name, c.Value)
+	case "mail":
+		if r.tx != nil {
+			return regent.WithinPgx(r.c, r.tx).Send(ctx, c.Reference, c.Value, regent.SendOptions{ID: c.ID})
+		}
+		return must(r.tasks[c.Task].Job(r.c, c.Reference)).Send(ctx, c.Value, regent.SendOptions{ID: c.ID})
+	case "unread":
+		values, err := must(r.tasks[c.Task].Job(r.c, c.Reference)).Unread(ctx)
+		return append([]json.RawMessage{}, values...), err
 	case "journal":
 		entries, err := must(r.tasks[c.Task].Job(r.c, c.Reference)).Journal(ctx)
 		return mapped(entries, func(e rest.JournalEntry) string { return fmt.Sprint(e.Kind, " ", e.Name, " ", e.State) }), err

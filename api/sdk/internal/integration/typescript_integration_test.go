@@ -113,7 +113,7 @@ func (p nodeProject) run(program string) string {
 func TestTypeScriptTasks(t *testing.T) {
 	requireTools(t, &node)
 	p := newNodeProject(t)
-	for _, name := range []string{"tasks", "enqueue", "failures", "capture", "capture-steps", "queries"} {
+	for _, name := range []string{"tasks", "enqueue", "failures", "capture", "capture-steps", "capture-mailbox", "queries"} {
 		t.Run(name, func(t *testing.T) {
 			nodeProject{&fixture{T: t}, p.env}.run("../../build/integration/" + name + ".test")
 		})

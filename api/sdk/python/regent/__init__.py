@@ -42,6 +42,7 @@ from ._tasks._job import AsyncJobHandle, JobFailed, JobHandle, JobStatus, NoOutp
 from ._core._journal_errors import ChildFailed, ChildTimeout, SignalTimeout, StepFailed, Suspended
 from ._operations._journal import JournalEntry
 from ._tasks._children import AsyncChild, AsyncChildren, Child, ChildOutcome, Children
+from ._tasks._journal_mailbox import aclose_mailbox, areceive, close_mailbox, receive
 from ._tasks._journal_patch import apatched, patched
 from ._tasks._journal_step import astep, step, step_key
 from ._tasks._journal_wait import asleep, await_for_signal, sleep, wait_for_signal
@@ -75,7 +76,7 @@ __all__ = [
     "Cancellation", "Jobs", "AsyncJobs", "ListedJob", "AsyncListedJob", "JobCounts", "JobChanges", "JobPage",
     "step", "astep", "step_key", "sleep", "asleep", "wait_for_signal", "await_for_signal", "Suspended", "StepFailed",
     "SignalTimeout", "ChildFailed", "ChildTimeout", "Child", "Children", "AsyncChild", "AsyncChildren", "ChildOutcome",
-    "JournalEntry", "patched", "apatched",
+    "JournalEntry", "patched", "apatched", "receive", "areceive", "close_mailbox", "aclose_mailbox",
 ]
 
 
@@ -267,6 +268,7 @@ class Regent:
                 has it. It runs as a task with the default options, whose name is this one's followed by .on_failure.
             steps: Lets the function and its hooks use step, sleep, wait_for_signal and the spawn methods of tasks.
                 After a retry or a wait the function runs from the top, and those calls return their recorded results.
+            mailbox: Lets each job take values from JobHandle.send with receive and close_mailbox. It needs steps.
             on_cancel: Receives a Cancellation for each canceled job that has ever been started. A cancellation then
                 interrupts neither the job nor its descendants. The hook runs when they have ended, and the job is
                 canceling until it has completed. It needs steps, and runs as a task whose name ends with .on_cancel.
@@ -354,6 +356,10 @@ class Regent:
     await_for_signal = _exchange.static(await_for_signal)
     patched = staticmethod(patched)
     apatched = staticmethod(apatched)
+    receive = _exchange.static(receive)
+    areceive = _exchange.static(areceive)
+    close_mailbox = _exchange.static(close_mailbox)
+    aclose_mailbox = _exchange.static(aclose_mailbox)
 
     commit = _exchange.blocking(_transaction.commit)
     set_output = _exchange.blocking(_output.set_output)

@@ -21,6 +21,7 @@ from ._stream_loop import AsyncStream
 from ._tasks._decorators import AsyncArgumentTaskDecorator, AsyncTaskDecorator
 from ._tasks._filter import JobFilter
 from ._tasks._job import AsyncJobHandle
+from ._tasks._journal_mailbox import aclose_mailbox, areceive, close_mailbox, receive
 from ._tasks._journal_patch import apatched, patched
 from ._tasks._journal_step import astep, step, step_key
 from ._tasks._journal_wait import asleep, await_for_signal, sleep, wait_for_signal
@@ -276,6 +277,10 @@ class AsyncRegent:
     await_for_signal = _exchange.static(await_for_signal)
     patched = staticmethod(patched)
     apatched = staticmethod(apatched)
+    receive = _exchange.static(receive)
+    areceive = _exchange.static(areceive)
+    close_mailbox = _exchange.static(close_mailbox)
+    aclose_mailbox = _exchange.static(aclose_mailbox)
 
     commit = _exchange.awaitable(_transaction.commit)
     set_output = _exchange.awaitable(_output.set_output)

@@ -170,6 +170,15 @@ class Run:
             case "send":
                 job = self.tasks[call["task"]].job(call["reference"])
                 return await done(job.send_signal(name, value, within=self.connection))
+            case "receive":
+                return await self.use(regent, "receive", name, timeout=seconds(call))
+            case "closeMailbox":
+                return await self.use(regent, "close_mailbox")
+            case "mail":
+                job = self.tasks[call["task"]].job(call["reference"])
+                return await done(job.send(value, id=call.get("id"), within=self.connection))
+            case "unread":
+                return await done(self.tasks[call["task"]].job(call["reference"]).unread())
             case "redrive":
                 await done(self.tasks[call["task"]].job(call["reference"]).redrive(from_step=value))
             case "journal":
@@ -277,6 +286,7 @@ async def scripts(other: Any, config: Config) -> None:
         tasks[task["name"]] = client.task(
             task["name"],
             steps=task["steps"],
+            mailbox=task.get("mailbox", False),
             retry_limit=task["retryLimit"],
             backoff=0.001,
             max_backoff=1,

@@ -28,7 +28,7 @@ interface Config {
   scripts: string;
   database: string;
   leaseMs: number;
-  scriptTasks: { name: string; steps: boolean; key?: string; hook?: boolean; cancelHook?: boolean; retryLimit: number; concurrency: number; maxConcurrency?: number }[];
+  scriptTasks: { name: string; steps: boolean; mailbox?: boolean; key?: string; hook?: boolean; cancelHook?: boolean; retryLimit: number; concurrency: number; maxConcurrency?: number }[];
 }
 
 interface Run {
@@ -98,6 +98,10 @@ async function execute(run: Run, call: Call): Promise<unknown> {
     case 'sleepUntil': return message.sleep(name, new Date(ms!));
     case 'signal': return message.waitForSignal(name, { timeoutMs: ms });
     case 'send': return (await tasks[task].job(reference).sendSignal(name, value, { within: run.tx })).duplicate;
+    case 'receive': return message.receive(name, { timeoutMs: ms });
+    case 'closeMailbox': return message.closeMailbox();
+    case 'mail': return (await tasks[task].job(reference).send(value, { id: call.id, within: run.tx })).duplicate;
+    case 'unread': return tasks[task].job(reference).unread();
     case 'redrive': return void (await tasks[task].job(reference).redrive({ fromStep: value as string | undefined }));
     case 'journal': return (await tasks[task].job(reference).journal()).map((entry) => `${entry.kind} ${entry.name} ${entry.state}`);
     default: return executeForChildren(run, call);

@@ -37,6 +37,7 @@ type Job struct {
 	DebounceKey   string
 	OneRunPer     bool
 	Ordered       bool
+	HasMailbox    bool
 	// Options is a regent.EnqueueOptions that includes what the task and the middleware add.
 	Options any
 }

@@ -2,6 +2,7 @@
 
 import json
 import re
+import uuid
 from collections.abc import Callable, Generator
 from dataclasses import dataclass
 from datetime import datetime
@@ -23,16 +24,22 @@ class JournalEntry:
     __module__ = "regent"
 
     kind: str
-    """One of step, sleep, signal, signal_wait, spawn, child_wait and patch. Later releases may add others."""
+    """One of step, sleep, signal, signal_wait, spawn, child_wait, patch, mailbox_value, mailbox_wait and mailbox_close.
+
+    Later releases may add others.
+    """
     name: str
     number: int
     """Counts from 0 the waits for the same signal or children. It is 0 for the other kinds."""
     state: str
-    """completed, or for a step retrying or failed, for a wait waiting or timed_out, and for a spawn started."""
+    """completed, or for a step retrying or failed, for a wait waiting or timed_out, and for a spawn started.
+
+    A mailbox_value is unread, received, or returned by close_mailbox.
+    """
     created_at: datetime
     """When a step or signal was recorded, or when a wait or spawn began."""
     value: Any = None
-    """The result of a step, the value of a signal or the answer of a patch, as JSON."""
+    """The result of a step, the value of a signal or in the mailbox, or the answer of a patch, as JSON."""
     error: str | None = None
     """The latest error of a step, or for a child_wait that of the first child that has failed."""
     error_type: str | None = None
@@ -65,6 +72,26 @@ def signal_value(name: str, value: object) -> str:
 def send_signal(reference: str, name: str, value: str) -> Exchange[bool]:
     body = {"name": name, "value": json.loads(value)}
     return bool((yield Request(f"/api/v1/jobs/{segment(reference)}/signals", body, repeatable=True))["duplicate"])
+
+
+def mailbox_value(value: object, id: str | None) -> str:
+    """Check the arguments of send, and return the value as JSON."""
+    if id is not None:
+        check_name(id, "id")
+    return encode_typed(value).decode()
+
+
+def send(reference: str, value: str, id: str | None) -> Exchange[bool]:
+    body = {"value": json.loads(value), "id": id or str(uuid.uuid4())}  # so that a repeated request is stored once
+    response = yield Request(f"/api/v1/jobs/{segment(reference)}/mailbox", body, repeatable=True)
+    return id is not None and bool(response["duplicate"])
+
+
+def unread_values(entries: list[JournalEntry]) -> list[Any]:
+    unread = [entry for entry in entries if entry.state == "unread"]
+    if any(entry.encrypted for entry in unread):
+        raise RegentError("the values are encrypted, and need a server that has their key", 503, "undecryptable")
+    return [entry.value for entry in unread]
 
 
 def redrive_request(from_step: str | None, dry_run: bool) -> dict[str, Any]:

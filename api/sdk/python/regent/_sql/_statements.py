@@ -96,6 +96,7 @@ SELECT queen.finish_step_v2(CAST($1 AS text)::uuid, CAST($2 AS text)::bigint, CA
                             CAST($5 AS text)::json, CAST($6 AS text)::integer, CAST($7 AS text))::text,
        pg_catalog.set_config('role', CAST($8 AS text), true)"""
 
+_SEND = "SELECT queen.send_to_job_v1(CAST($1 AS text), CAST($2 AS text)::json, CAST($3 AS text))::text"
 _SIGNAL = "SELECT queen.signal_job_v1(CAST($1 AS text), CAST($2 AS text), CAST($3 AS text)::json)::text"
 
 _JOURNAL = "SELECT queen.get_journal_v1(CAST($1 AS text), CAST($2 AS text))::text"
@@ -285,6 +286,12 @@ def signal(reference: str, name: str, value: str) -> Operation[bool]:
     """Return whether it is a duplicate."""
     statement = _run(_SIGNAL, reference, _plain_text(name), value)
     return statement if value == "null" else _unless_encrypted("signal", reference, statement)
+
+
+def send(reference: str, value: str, id: str | None) -> Operation[bool]:
+    """Return whether it is a duplicate."""
+    statement = _run(_SEND, reference, value, id and _plain_text(id))
+    return statement if value == "null" else _unless_encrypted("mailbox entry", reference, statement)
 
 
 def journal_page(reference: str, after: str | None) -> Operation[Any]:

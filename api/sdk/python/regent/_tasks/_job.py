@@ -276,6 +276,25 @@ class JobHandle(_Handle[R]):
             return run(client, _journal.send_signal(self.reference, name, text))
         return drive(_statements.signal(self.reference, name, text), _first_use.synchronous(client, within))
 
+    def send(self, value: object, *, id: str | None = None, within: object = None) -> bool:
+        """Add up to 1 MiB of JSON to the job's mailbox, from which it receives each value once, in order.
+
+        The first value with each id counts. For a later one, the result is True, which means a duplicate. within is as
+        in send_signal.
+
+        RegentError has the status 409 if the task has no mailbox, or if the job has closed it, has ended or is being
+        canceled. It has 404 if the job is unknown, and 413 if its journal has no room. With within, the driver raises
+        SQLSTATE QN409, QN404 or QN413.
+        """
+        client, text = self._task.client, _journal.mailbox_value(value, id)
+        if within is None or capture_of(client):
+            return run(client, _journal.send(self.reference, text, id))
+        return drive(_statements.send(self.reference, text, id), _first_use.synchronous(client, within))
+
+    def unread(self) -> list[Any]:
+        """Return the values of the job's mailbox that neither receive nor close_mailbox has returned, as JSON."""
+        return _journal.unread_values(self.journal())
+
     def journal(self) -> list[JournalEntry]:
         """Return the job's steps, waits, signals and spawns in the order of the function's calls."""
         return run(self._task.client, _journal.read_journal(self.reference, _journal.journal_page))
@@ -377,6 +396,15 @@ class AsyncJobHandle(_Handle[R]):
             return await run_async(client, _journal.send_signal(self.reference, name, text))
         execute = _first_use.asynchronous(client, within)
         return await drive_async(_statements.signal(self.reference, name, text), execute)
+
+    async def send(self, value: object, *, id: str | None = None, within: object = None) -> bool:
+        client, text = self._task.client, _journal.mailbox_value(value, id)
+        if within is None or capture_of(client):
+            return await run_async(client, _journal.send(self.reference, text, id))
+        return await drive_async(_statements.send(self.reference, text, id), _first_use.asynchronous(client, within))
+
+    async def unread(self) -> list[Any]:
+        return _journal.unread_values(await self.journal())
 
     async def journal(self) -> list[JournalEntry]:
         return await run_async(self._task.client, _journal.read_journal(self.reference, _journal.journal_page))

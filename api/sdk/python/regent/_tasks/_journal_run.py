@@ -45,9 +45,9 @@ Work = Generator[Request | Future[Any] | float, Any, T]
 
 Entry = dict[str, Any]
 
-_WAITS = ("sleep", "signal_wait", "child_wait", "patch")
-_REPEATABLE = ("signal_wait", "child_wait")
-_SUBJECTS = {"signal_wait": "the wait for signal", "child_wait": "the wait for the children of"}
+_WAITS = ("sleep", "signal_wait", "child_wait", "patch", "mailbox_wait", "mailbox_close")
+_REPEATABLE = ("signal_wait", "child_wait", "mailbox_wait")
+_SUBJECTS = {"signal_wait": "the wait for signal", "child_wait": "the wait for the children of", "mailbox_wait": "receive"}
 _SEQUENTIAL = "a wait must be alone: finish one before the other begins, as in await astep(...); await asleep(...)"
 _TIMED_OUT = "the job has timed out during a step, and goes on in a new run"
 _UNDECRYPTABLE_DELAY = 10
@@ -76,12 +76,13 @@ class Run:
     id: uuid.UUID
     """That of the journal, once it is open."""
 
-    def __init__(self, message: Message, link: Link, retries: Retries):
+    def __init__(self, message: Message, link: Link, retries: Retries, has_mailbox: bool):
         self.message, self.link, self.retries, self.lease = message, link, retries, leased_members(message.info)
         self.task: asyncio.Task[Any] | None = None  # that of an async function
         self.has_executed = self._is_canceled = False
         self.has_overrun = False  # a step has ended after the job's timeout
         self.patches: dict[str, bool] = {}  # the answers that the function has received
+        self.has_mailbox, self.has_closed_mailbox = has_mailbox, False
         self._limit, self._cancellation = job_limit.get(), current_cancellation.get(None)
         self.verdict: BaseException | None = None  # what a stopped run has ended with, until the worker takes it
         self._lock = threading.Lock()
@@ -366,6 +367,9 @@ class Run:
             if self.has_overrun and (errors or self._reason or self._limit.was_told):
                 job_limit.set(NO_LIMIT)  # the steps have recorded the timeout
                 self._reason = self._reason or Suspended(_TIMED_OUT)
+            if error is None and not self._reason and self.has_mailbox and not self.has_closed_mailbox:
+                with contextlib.suppress(Exception):  # it has stopped the run
+                    yield from self._end_mailbox()
             self.verdict = self._ending(any(isinstance(each, Exception) for each in errors))
             if self.verdict is not None:
                 raise self.verdict
@@ -375,6 +379,12 @@ class Run:
             del ack_refusals[self.lease["leaseId"], self.lease["offset"]]
             self._reason = self._step_error = self._refusal = None  # their tracebacks refer to this run
             self._failures, self.task = {}, None
+
+    def _end_mailbox(self) -> Work[None]:
+        """Close the mailbox of a function that has returned without doing so. Unread values stop the run."""
+        if unread := (yield from self.post("end-mailbox"))["unread"]:
+            text = f"the function has returned with unread values in its mailbox ({unread})"
+            self.refuse(f"{text}: call close_mailbox before returning, and handle the values that it returns")
 
     def _is_overrun(self, error: BaseException) -> bool:
         """Report whether an error is the interruption that follows the steps which have had the job's timeout."""
@@ -463,13 +473,15 @@ def require_run(function: str) -> Run:
     return run
 
 
-def call_function(retries: Retries | None, function: Callable[..., object], *args: object) -> Any:
+def call_function(
+    retries: Retries | None, function: Callable[..., object], *args: object, has_mailbox: bool = False
+) -> Any:
     """Call the function of the current job, and return its result or an awaitable for that.
 
     retries are those of its task if that has steps.
     """
     job, error = current_job(), None
-    run = _begin(job, retries) if retries else None
+    run = _begin(job, retries, has_mailbox) if retries else None
     try:
         value = function(*args)
         if value is not None and inspect.isawaitable(value):
@@ -485,8 +497,8 @@ def call_function(retries: Retries | None, function: Callable[..., object], *arg
         del error  # its traceback refers to this frame
 
 
-def _begin(job: CurrentJob, retries: Retries) -> Run:
-    run = job._run = Run(job.message, job._link or WorkerLink(current_worker()), retries)
+def _begin(job: CurrentJob, retries: Retries, has_mailbox: bool) -> Run:
+    run = job._run = Run(job.message, job._link or WorkerLink(current_worker()), retries, has_mailbox)
     text = "a task with steps cannot acknowledge its own job: use a step with transaction instead"
     ack_refusals[run.lease["leaseId"], run.lease["offset"]] = lambda: run.refuse(text)
     return run

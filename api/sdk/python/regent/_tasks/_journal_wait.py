@@ -16,7 +16,8 @@ T = TypeVar("T")
 
 Timeout = float | timedelta | None
 
-_SUBJECTS = {"sleep": "the end of sleep", "signal_wait": "the signal", "child_wait": "the children of"}
+_SUBJECTS = {"sleep": "the end of sleep", "signal_wait": "the signal", "child_wait": "the children of",
+             "mailbox_wait": "a value in"}
 
 
 def sleep(name: str, duration: float | timedelta | datetime) -> None:
@@ -59,7 +60,7 @@ def wait_for_signal(name: str, value_type: Any = Any, *, timeout: Timeout = None
     run = require_run("wait_for_signal")
     run.require_free_loop("await await_for_signal")
     with run.call("signal_wait", name) as key:
-        return run.drive(_receive(run, key, value_type, timeout))
+        return run.drive(receive_value(run, key, value_type, timeout))
 
 
 @overload
@@ -70,19 +71,21 @@ async def await_for_signal(name: str, value_type: Any = Any, *, timeout: Timeout
     """Do the same as wait_for_signal in an async function."""
     run = require_run("await_for_signal")
     async with run.call_async("signal_wait", name) as key:
-        return await run.drive_async(_receive(run, key, value_type, timeout))
+        return await run.drive_async(receive_value(run, key, value_type, timeout))
 
 
-def _receive(run: Run, key: Key, value_type: Any, timeout: Timeout) -> Work[Any]:
-    with misuse(run, f"value_type of the signal {key.name!r}"):
+def receive_value(run: Run, key: Key, value_type: Any, timeout: Timeout) -> Work[Any]:
+    """Return the value of a wait for a signal or for the mailbox."""
+    subject = f"the signal {key.name!r}" if key.kind == "signal_wait" else f"the mailbox entry for {key.name!r}"
+    with misuse(run, f"value_type of {subject}"):
         decode = decoder(value_type)
     entry = yield from wait_with_timeout(run, key, timeout)
     if entry["state"] == "timed_out":
-        raise run.failure(key, SignalTimeout(f"the signal {key.name!r} has not arrived in time", key.name))
+        raise run.failure(key, SignalTimeout(f"{subject} has not arrived in time", key.name))
     try:
         return decode(entry.get("value"))
     except MISMATCH as error:
-        mismatch = DeadLetter(f"the value of the signal {key.name!r} does not match its type: {error}")
+        mismatch = DeadLetter(f"the value of {subject} does not match its type: {error}")
         yield from run.leave_to_newer_worker(mismatch)
         raise run.failure(key, mismatch) from error  # the sender is responsible, so the function may go on
 

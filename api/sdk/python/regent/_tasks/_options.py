@@ -47,6 +47,7 @@ class TaskOptions(TypedDict, total=False):
     timezone: str | None
     supplied: list[str] | tuple[str, ...] | None
     steps: bool
+    mailbox: bool
     on_cancel: Callable[[Cancellation[Any]], object] | None
 
 
@@ -76,6 +77,7 @@ class TaskSettings:
     timezone: str | None = None
     supplied: list[str] | tuple[str, ...] | None = None
     steps: bool = False
+    mailbox: bool = False
     on_cancel: Callable[[Cancellation[Any]], object] | None = None
 
     def __post_init__(self) -> None:
@@ -107,6 +109,10 @@ class TaskSettings:
             raise TypeError(f'supplied must be a list of names, such as ["db"], not {supplied!r}')
         if not isinstance(self.steps, bool):
             raise TypeError(f"steps must be True or False, not {self.steps!r}")
+        if not isinstance(self.mailbox, bool):
+            raise TypeError(f"mailbox must be True or False, not {self.mailbox!r}")
+        if self.mailbox and not self.steps:
+            raise ValueError("mailbox needs steps=True")
         if self.on_cancel is not None and not callable(self.on_cancel):
             raise TypeError("on_cancel must be a function that takes a Cancellation")
         if self.on_cancel and not self.steps:
@@ -136,6 +142,7 @@ class TaskSettings:
                 needsUniqueKey=callable(self.unique) or None,
                 needsPartition=bool(keys) or None,
                 onCancel=bool(self.on_cancel) or None,
+                mailbox=self.mailbox or None,
                 priority=self.priority,
                 expiresMs=self.expires and max(milliseconds(self.expires), 1),
             ),

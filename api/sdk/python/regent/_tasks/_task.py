@@ -116,7 +116,8 @@ class BaseTask(Generic[V, R]):
         """Call the function for the current job, and return its result or an awaitable for that."""
         if self._manages_steps:
             return self._function.call(message)
-        return call_function(self._settings.retries if self._settings.steps else None, self._function.call, message)
+        retries = self._settings.retries if self._settings.steps else None
+        return call_function(retries, self._function.call, message, has_mailbox=self._settings.mailbox)
 
     def _call_directly(self, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
         return call_directly(self._original, args, kwargs) if self._settings.steps else self._original(*args, **kwargs)

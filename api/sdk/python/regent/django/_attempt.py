@@ -76,7 +76,8 @@ def attempt(source: Any, call: Call, message: Message) -> Record:
     token = _running.set((id, message, record))
     try:
         retries = source._settings.retries if has_steps else None
-        value = call_function(retries, functools.partial(_call, task, *context, *call.args, **call.kwargs))
+        function = functools.partial(_call, task, *context, *call.args, **call.kwargs)
+        value = call_function(retries, function, has_mailbox=source._settings.mailbox)
         _keep(framework, message, record, value)
     except BaseException as error:
         if isinstance(error, Postpone) or (isinstance(error, KeyboardInterrupt) and is_interrupt(error)):

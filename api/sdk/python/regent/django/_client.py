@@ -64,6 +64,11 @@ class _Job(JobHandle[R]):
             return super().send_signal(name, value, within=within)
         return _as_request(_statements.signal(self.reference, name, _journal.signal_value(name, value)))
 
+    def send(self, value: object, *, id: str | None = None, within: object = None) -> bool:
+        if within is not None or capture_of(self._task.client):
+            return super().send(value, id=id, within=within)
+        return _as_request(_statements.send(self.reference, _journal.mailbox_value(value, id), id))
+
     def redrive(self, *, from_step: str | None = None, dry_run: bool = False) -> RedriveJobResponse:
         if capture_of(self._task.client):
             return super().redrive(from_step=from_step, dry_run=dry_run)

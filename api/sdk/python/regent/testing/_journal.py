@@ -10,13 +10,12 @@ from typing import Any
 
 from .._core._encoding import encode_json
 from .._core._types import RegentError
-
-Entry = dict[str, Any]
-Key = tuple[str, str, int]
+from ._mailbox import Entry, Key, Mailbox
 
 _MAX_ENTRIES, _MAX_VALUE, _MAX_SIZE = 10_000, 1 << 20, 16 << 20
 _MAX_SKIPS = 1000
 _OPEN_STATES = ("waiting", "started", "retrying")
+_SENT = ("signal", "mailbox_value")  # the kinds that are no calls of the function
 _END_OF_TIME = datetime(2200, 1, 1, tzinfo=UTC)
 _MAX_DELAY = timedelta(days=365)
 
@@ -71,6 +70,7 @@ class Journal:
     def __init__(self) -> None:
         self.entries: dict[Key, Entry] = {}
         self.spawns: dict[str, Spawn] = {}
+        self.mailbox = Mailbox()
         self.waiting: Entry | None = None  # the wait for which the job has been postponed
         self.marked: list[Key] = []  # the entries that a redrive forgets
         self._forgotten: list[Any] = []  # the children of the spawns that a rewind has forgotten
@@ -97,7 +97,7 @@ class Journal:
             return earlier, False
         if earlier:
             members["call"] = earlier["call"]
-        elif kind == "signal":
+        elif kind in _SENT:
             members["call"] = max((entry["call"] for entry in self.entries.values()), default=0)
         size = len(encode_json(members.get("value")))
         if size > _MAX_VALUE or self._size + size > _MAX_SIZE or len(self.entries) >= _MAX_ENTRIES:
@@ -108,9 +108,15 @@ class Journal:
         self.entries[kind, name, number] = entry
         return entry, True
 
+    def send(self, id: str, value: object) -> None:
+        """Add a value to the mailbox, if that leaves room to receive all unread ones and to close it."""
+        if len(self.entries) + len(self.mailbox.unread()) + 3 > _MAX_ENTRIES:
+            raise RegentError("the job's journal has no room to receive a further value", 413, "QN413")
+        self.mailbox.values.append(self.add("mailbox_value", id, state="unread", value=value)[0])
+
     def open(self) -> dict[str, Any]:
         self.marked = []
-        calls = [entry for entry in self.entries.values() if entry["kind"] != "signal"]
+        calls = [entry for entry in self.entries.values() if entry["kind"] not in _SENT]
         self.awaits_forgotten = self._has_forgotten_work()
         return {
             "journalId": str(self._id),
@@ -133,7 +139,7 @@ class Journal:
 
     def patch(self, name: str, next_call: int) -> Entry:
         """Record whether no step, wait or spawn follows those that a run has reached. See patches.sql."""
-        calls = {key: entry["call"] for key, entry in self.entries.items() if key[0] not in ("signal", "patch")}
+        calls = {key: entry["call"] for key, entry in self.entries.items() if key[0] not in (*_SENT, "patch")}
         later = {key for key, call in calls.items() if call >= next_call}
         first_of_each = {call: key for key, call in reversed(calls.items())}
         for call, key in first_of_each.items():
@@ -150,14 +156,22 @@ class Journal:
         if limit and datetime.fromisoformat(limit["until"]) >= _END_OF_TIME:
             raise RegentError(f"the wait {request['name']!r} must end before the year 2200", 400, "QN400")
         key = request["kind"], request["name"], request["number"]
+        if key[0] == "mailbox_wait":
+            self.mailbox.has_ended = False
+            if self.mailbox.is_closed_by_call():
+                raise RegentError(f"the job cannot receive {key[1]!r}, because it has closed its mailbox", 400, "QN400")
         entry, is_new = self.add(*key, call=request["call"], state="waiting", **limit)
         if entry["state"] == "waiting" and (ending := self._ending(entry)):
             entry |= ending | {"endedAt": _now()}
+            if key[0].startswith("mailbox_") and entry["state"] == "completed":
+                self.mailbox.take(key)
         self.waiting = entry if entry["state"] == "waiting" else None
         delay = min(datetime.fromisoformat(entry["until"]) - now, _MAX_DELAY) if "until" in entry else _MAX_DELAY
         return {"entry": entry, "postponeMs": math.ceil(delay.total_seconds() * 1000)}, is_new and bool(self.waiting)
 
     def mark(self, key: Key) -> None:
+        if key[0] == "mailbox_wait" and self.entries[key]["state"] == "completed":
+            return  # the wait keeps its value
         self.marked.append(key)
         if key[0] == "signal_wait" and self.entries[key]["state"] == "completed":  # the signal has the wrong type
             self.marked.append(("signal", key[1], 0))
@@ -173,11 +187,11 @@ class Journal:
 
     def to_forget(self, from_step: str | None) -> set[Key] | None:
         """Return the entries that a redrive forgets, or None if from_step is unknown."""
-        written = list(itertools.dropwhile(lambda key: key[0] == "signal" or key[1] != from_step, self.entries))
+        written = list(itertools.dropwhile(lambda key: key[0] in _SENT or key[1] != from_step, self.entries))
         if from_step is not None and not written:
             return None
         # A patch lies between the call whose number it shares and the next one.
-        calls = {key: 2 * e["call"] + (key[0] == "patch") for key, e in self.entries.items() if key[0] != "signal"}
+        calls = {key: 2 * e["call"] + (key[0] == "patch") for key, e in self.entries.items() if key[0] not in _SENT}
         first = min((call for key, call in calls.items() if key[1] == from_step), default=math.inf)
         later = [key for key, call in calls.items() if call >= first or self.entries[key]["state"] == "retrying"]
         received = [key for key, e in self.entries.items() if key[0] == "signal_wait" and e["state"] == "completed"]
@@ -188,6 +202,7 @@ class Journal:
     def forget(self, from_step: str | None) -> list[Any]:
         """Prepare a redrive, and return the children of the waits that it repeats."""
         keys = self.to_forget(from_step) or set()
+        self.mailbox.forget(keys)
         for key in keys:
             self._remove(key)
             for child in self.spawns.pop(key[1]).children if key[0] == "spawn" else ():
@@ -218,6 +233,8 @@ class Journal:
         def is_in_time(time: str) -> bool:
             return "until" not in wait or datetime.fromisoformat(time) <= datetime.fromisoformat(wait["until"])
 
+        if ending := self.mailbox.ending(wait["kind"], is_in_time):
+            return ending
         signal = self.entries.get(("signal", wait["name"], 0))
         if wait["kind"] == "signal_wait" and signal and is_in_time(signal["createdAt"]):
             return {"state": "completed", "value": signal["value"]}

@@ -27,7 +27,7 @@ from ._captured_job import CapturedJob, unknown_status
 _ID_WINDOW = timedelta(hours=1)
 _KEY_TAKEN = "an unfinished job has its unique key"
 _QUERY_ROUTE = re.compile(r"/api/v1/jobs/(query|count|cancel|retry|redrive)")
-_JOB_ROUTE = re.compile(r"/api/v1/jobs/([^/]+)(/cancel|/retry|/redrive|/signals|/journal|/children)?")
+_JOB_ROUTE = re.compile(r"/api/v1/jobs/([^/]+)(/cancel|/retry|/redrive|/signals|/mailbox|/journal|/children)?")
 
 
 def _as_sent(status: dict[str, Any]) -> dict[str, Any]:
@@ -254,11 +254,13 @@ class Memory:
                 f"a captured client has only tasks and their jobs, and cannot {request.method} {request.url.path}; "
                 "use redirect with a Server"
             )
-        if route[2] in ("/signals", "/journal", "/redrive", "/children"):
+        if route[2] in ("/signals", "/mailbox", "/journal", "/redrive", "/children"):
             if not (job := self.find(route[1])):
                 return httpx.Response(404, json={"error": "the job is unknown", "code": "QN404"})
             if route[2] == "/children":
                 return self._answer_children(job, request.url.params["name"])
+            if route[2] == "/mailbox":
+                return self._answer_send(job, json.loads(request.content))
             answer = self._answer_redrive if route[2] == "/redrive" else self._answer_journal
             return answer(job, json.loads(request.content or "null"))
         if not (found := self.find(route[1])):
@@ -311,6 +313,22 @@ class Memory:
                 return httpx.Response(409, json={"error": f"the job is {job.state}", "code": "QN409"})
             job._journal.add("signal", signal["name"], value=signal["value"])
         return httpx.Response(200, json={"duplicate": is_known})
+
+    def _answer_send(self, job: CapturedJob, request: dict[str, Any]) -> httpx.Response:
+        with self._lock:
+            mailbox = job._journal.mailbox
+            if ("mailbox_value", request["id"], 0) in job._journal.entries:
+                return httpx.Response(200, json={"duplicate": True})
+            if not job._source._settings.mailbox:
+                refusal = f"the task {json.dumps(job._source.name)} has no mailbox"
+            elif job.state in ("completed", "canceling", "canceled"):
+                refusal = f"the job is {job.state}, so it takes no further value"
+            elif mailbox.has_ended or mailbox.is_closed_by_call():
+                refusal = "the job has closed its mailbox"
+            else:
+                job._journal.send(request["id"], request["value"])
+                return httpx.Response(200, json={"duplicate": False})
+        return httpx.Response(409, json={"error": refusal, "code": "QN409"})
 
     def _answer_query(self, action: str, request: dict[str, Any]) -> httpx.Response:
         found = _queries.select(self.jobs, request)

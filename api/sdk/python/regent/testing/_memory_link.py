@@ -43,6 +43,9 @@ class MemoryLink(Link):
             return response | {"lastAttempt": job._is_last_attempt()}
         if action == "children":
             return {"children": journal.spawns[request["name"]].outcomes()}
+        if action == "end-mailbox":
+            journal.mailbox.has_ended = True
+            return {"unread": len(journal.mailbox.unread())}
         if action == "reopen":
             journal.mark((request["kind"], request["name"], request["number"]))
             return {}

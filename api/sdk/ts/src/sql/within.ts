@@ -142,6 +142,20 @@ export class DatabaseTransaction {
     return duplicate;
   }
 
+  /**
+   * Adds JSON text to the mailbox of a job, and reports whether it is a duplicate.
+   * @internal
+   */
+  async sendToJob(reference: string, value: string, id?: string): Promise<boolean> {
+    const send = () => this.run<{ duplicate: boolean }>({
+      text: `SELECT queen.send_to_job_v1(i.reference, i.value::json, i.id) AS duplicate
+        FROM json_to_record($1::text::json) AS i (reference text, value text, id text)`,
+      argument: JSON.stringify({ reference, value, id }),
+    });
+    const [{ duplicate }] = await (value === 'null' ? send() : this.unlessEncrypted('mailbox entry', reference, send));
+    return duplicate;
+  }
+
   /** Is Regent.jobStatus inside the transaction, whose pushes it sees. An encrypted output is returned as stored. It has no progress or expiry. */
   async jobStatus(reference: string | undefined, options: JobOptions = {}): Promise<Job> {
     return this.job(jobStatement('status', reference, options));
@@ -198,7 +212,7 @@ export class DatabaseTransaction {
   }
 
   /** Calls a function that sends a value, unless its queue is encrypted. PostgreSQL would refuse the value, but log it. */
-  private async unlessEncrypted<R>(kind: 'message' | 'output' | 'step' | 'signal', target: string, send: () => Promise<R>): Promise<R> {
+  private async unlessEncrypted<R>(kind: 'message' | 'output' | 'step' | 'signal' | 'mailbox entry', target: string, send: () => Promise<R>): Promise<R> {
     const key = `${kind} ${target}`;
     const now = performance.now();
     if (now - (unencrypted.get(key) ?? -Infinity) > TRUSTED_MS) {

@@ -43,7 +43,7 @@ export function taskCalls<T, R>(handler: StepHandler<T, R>, options: SchemaOptio
         await own.set(value);
       };
       const shared = options.steps ? journalCallsOf(worker) : undefined;
-      const delivery = new StepDelivery(shared && stepJob(worker, span, shared));
+      const delivery = new StepDelivery(shared && stepJob(worker, span, shared, definition.jobs?.mailbox === true));
       const job = { queue: worker.queue, setProgress, isCanceled: () => span.lease.hasCanceled(span.start, span.end) };
       const calls = singleCalls<T>(async (message) => void (output = await delivery.call(handler, toTaskMessage(message, job))), options);
       const ownOutput: OwnOutput = { message: span.lease.messages[span.start] };
@@ -73,11 +73,12 @@ function journalCallsOf(worker: WorkerBase): JournalCalls {
   return calls;
 }
 
-function stepJob(worker: WorkerBase, span: Span, calls: JournalCalls): StepJob {
+function stepJob(worker: WorkerBase, span: Span, calls: JournalCalls, hasMailbox: boolean): StepJob {
   const { lease, start } = span;
   const message = lease.messages[start];
   return {
     journal: new DatabaseJournal(worker.caller, calls, message, reference(worker.queue, message.partition, message.transactionId, message.offset ?? '')),
+    hasMailbox,
     isStopping: () => worker.stopping.signal.aborted,
     isAboutToStop: (error) => stopExcuses(worker, lease, span.attempt, error),
     isLeaseLost: () => lease.hold === 'dropped',

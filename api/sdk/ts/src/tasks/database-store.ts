@@ -5,7 +5,7 @@ import type { JobAction } from '../core/types.js';
 import { enqueueJobs, redriveJob } from '../gen/sdk.gen.js';
 import type { Child, EnqueueRequest, Job, JournalEntry, QueueDefinition, RedriveJobRequest, RedriveJobResponse } from '../gen/types.gen.js';
 import { callJob } from '../operations/jobs.js';
-import { readChildren, readJournal, sendSignal } from '../operations/journal.js';
+import { readChildren, readJournal, sendSignal, sendValue } from '../operations/journal.js';
 import { QUEUE_MODE } from '../operations/queue.js';
 import { pushMessages } from '../operations/shared-push.js';
 import type { TransactionHandle } from '../sql/adapters.js';
@@ -74,6 +74,11 @@ export class DatabaseStore implements JobStore {
   signal(reference: string, name: string, text: string, within?: TransactionHandle): Promise<boolean> {
     const { caller } = this;
     return within === undefined ? sendSignal(caller, reference, name, text) : new DatabaseTransaction(caller, within).signalJob(reference, name, text);
+  }
+
+  send(reference: string, text: string, id?: string, within?: TransactionHandle): Promise<boolean> {
+    const { caller } = this;
+    return within === undefined ? sendValue(caller, reference, text, id) : new DatabaseTransaction(caller, within).sendToJob(reference, text, id);
   }
 
   journal(reference: string): Promise<JournalEntry[]> {

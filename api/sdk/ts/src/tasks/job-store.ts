@@ -52,6 +52,8 @@ export interface JobStore {
   call(action: JobAction, reference: string, waiting?: AbortSignal): Promise<Partial<Job> & Pick<Job, 'state'>>;
   /** Sends a signal whose value is JSON text, and reports whether it is a duplicate. */
   signal(reference: string, name: string, text: string, within?: TransactionHandle): Promise<boolean>;
+  /** Adds a value to the job's mailbox, and reports whether it is a duplicate. */
+  send(reference: string, text: string, id?: string, within?: TransactionHandle): Promise<boolean>;
   journal(reference: string): Promise<JournalEntry[]>;
   children(reference: string, name: string): Promise<Child[]>;
   redrive(reference: string, request: RedriveJobRequest): Promise<RedriveJobResponse>;

@@ -1,4 +1,4 @@
-import { errorText } from '../core/errors.js';
+import { errorText, RegentError } from '../core/errors.js';
 import { toNumber } from '../core/numbers.js';
 import { bounded, sleep, transient } from '../core/retry.js';
 import type { Duration } from '../core/time.js';
@@ -160,6 +160,24 @@ export class TaskJob<R> {
   async sendSignal(name: string, value?: unknown, options: Pick<EnqueueOptions, 'within'> = {}): Promise<{ duplicate: boolean }> {
     requireKnown('sendSignal', options, ['within']);
     return { duplicate: await this.#store.signal(this.reference, entryName(name), encodeEntryValue(value, 'value'), options.within) };
+  }
+
+  /**
+   * Adds up to 1 MiB of JSON to the job's mailbox, from which it receives each value once, in order. The first value with each id counts, and later
+   * ones are duplicates. A new one is refused with the status 409 if the task has no mailbox, or if the job has closed it, has ended or is being
+   * canceled. The status is 404 if the job is unknown, and 413 if its journal has no room.
+   */
+  async send(value: unknown, options: { id?: string } & Pick<EnqueueOptions, 'within'> = {}): Promise<{ duplicate: boolean }> {
+    requireKnown('send', options, ['id', 'within']);
+    const id = options.id === undefined ? undefined : entryName(options.id, 'id');
+    return { duplicate: await this.#store.send(this.reference, encodeEntryValue(value, 'value'), id, options.within) };
+  }
+
+  /** Returns the values of the job's mailbox that neither receive nor closeMailbox has returned. */
+  async unread<V = unknown>(): Promise<V[]> {
+    const unread = (await this.journal()).filter(({ state }) => state === 'unread');
+    if (unread.some(({ encrypted }) => encrypted)) throw new RegentError('the values are encrypted, and need a server that has their key', 503, 'undecryptable', true, 0);
+    return unread.map(({ value }) => (value ?? null) as V);
   }
 
   /** Returns the job's steps, waits, signals and spawns, in the order in which its function has called them. */

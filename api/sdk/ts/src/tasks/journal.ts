@@ -1,9 +1,10 @@
 import type { Call, Caller } from '../core/caller.js';
 import { RegentError } from '../core/errors.js';
 import { transient } from '../core/retry.js';
-import { awaitEntry, listChildren, reopenEntry, spawnJobs } from '../gen/sdk.gen.js';
+import { awaitEntry, endMailbox, listChildren, reopenEntry, spawnJobs } from '../gen/sdk.gen.js';
 import type {
-  AwaitRequest, AwaitResponse, ChildPage, OpenJournalResponse, PoppedMessage, RecordResultResponse, ReopenRequest, SpawnRequest, SpawnResponse,
+  AwaitRequest, AwaitResponse, ChildPage, EndMailboxResponse, OpenJournalResponse, PoppedMessage, RecordResultResponse, ReopenRequest,
+  SpawnRequest, SpawnResponse,
 } from '../gen/types.gen.js';
 import type { TransactionHandle } from '../sql/adapters.js';
 import { DatabaseTransaction } from '../sql/within.js';
@@ -12,7 +13,7 @@ import type { JournalCalls } from './journal-calls.js';
 
 /** Identifies a call. number counts the earlier waits of its run for the same kind and name. */
 export interface EntryKey {
-  kind: 'step' | 'spawn' | 'sleep' | 'signal_wait' | 'child_wait' | 'patch';
+  kind: 'step' | 'spawn' | 'sleep' | 'signal_wait' | 'child_wait' | 'patch' | 'mailbox_wait' | 'mailbox_close';
   name: string;
   number: number;
 }
@@ -60,6 +61,8 @@ export interface Journal {
   wait(key: EntryKey, call: number, limit: WaitLimit): Promise<AwaitResponse>;
   /** Marks a failure, so that a redrive forgets it. */
   reopen(key: EntryKey): Promise<unknown>;
+  /** Closes the mailbox of a function that has returned without doing so. */
+  endMailbox(): Promise<EndMailboxResponse>;
   spawn(task: ChildTask, chunk: Chunk): Promise<SpawnResponse>;
   children(name: string, after?: string): Promise<ChildPage>;
 }
@@ -99,6 +102,10 @@ export class DatabaseJournal implements Journal {
   reopen(key: EntryKey): Promise<unknown> {
     const body = { ...this.lease, ...key } as ReopenRequest;
     return this.send((client) => reopenEntry({ client, body }));
+  }
+
+  endMailbox(): Promise<EndMailboxResponse> {
+    return this.send((client) => endMailbox({ client, body: this.lease }));
   }
 
   async spawn({ queue, database }: ChildTask, { jobs, ...chunk }: Chunk): Promise<SpawnResponse> {

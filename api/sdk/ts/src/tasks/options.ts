@@ -69,6 +69,8 @@ export interface TaskOptions<T, Input = T> extends Pick<WorkerOptions, 'timeoutM
   onFailure?: (failure: Failure<T>) => unknown;
   /** Gives each job a journal, so that it can have steps, sleep, wait for signals and spawn children; see Steps. */
   steps?: boolean;
+  /** Lets each job take values from TaskJob.send with receive and closeMailbox. It needs steps. */
+  mailbox?: boolean;
 }
 
 /** Matches the names of the partitions for jobs without a key. */
@@ -77,7 +79,7 @@ const KEY_OPTIONS = ['orderBy', 'oneRunPer', 'partitionBy'] as const;
 const OTHER_OPTIONS = [
   'schema', 'retryLimit', 'backoffMs', 'concurrency', 'maxConcurrency', 'rateLimit', 'priority', 'partitionConcurrency', 'partitionRate',
   'timeoutMs', 'graceMs', 'leaseMs', 'onError', 'rolloutMs', 'onFailure', 'maxBackoffMs', 'retryOn', 'cron', 'timezone', 'unique', 'expiresMs',
-  'steps', 'onCancel',
+  'steps', 'onCancel', 'mailbox',
 ];
 /** The server does not conflate in queue mode. */
 const CONFLATING_GROUP = 'tasks';
@@ -122,7 +124,7 @@ export function toTaskSettings<T>(options: TaskOptions<T, unknown> & { onCancel?
     partitionRate: rate('partitionRate', options.partitionRate),
     jobs: {
       unique: unique === true || undefined, needsUniqueKey: typeof unique === 'function' || undefined, needsPartition: key && true, priority, expiresMs,
-      onCancel: options.onCancel ? true : undefined,
+      onCancel: options.onCancel ? true : undefined, mailbox: options.mailbox ? true : undefined,
     },
   };
   // To a queue, the first delay is a lower bound even above the maximum.
@@ -142,6 +144,8 @@ export function toTaskSettings<T>(options: TaskOptions<T, unknown> & { onCancel?
     if (options[hook] !== undefined && typeof options[hook] !== 'function') throw new TypeError(`${hook} must be a function`);
   }
   if (typeof (options.steps ?? false) !== 'boolean') throw new TypeError('steps must be a boolean');
+  if (typeof (options.mailbox ?? false) !== 'boolean') throw new TypeError('mailbox must be a boolean');
+  if (options.mailbox && !options.steps) throw new TypeError('mailbox needs steps: true');
   if (options.onCancel && !options.steps) throw new TypeError('onCancel needs steps: true');
   if (options.steps && definition.conflation) throw new TypeError('steps cannot be combined with oneRunPer, because a newer job would replace one that is halfway done; use orderBy');
   const rolloutMs = toNumber('rolloutMs', options.rolloutMs ?? 600_000, { least: 0 });

@@ -17,6 +17,7 @@ const MAX_REPEATS = 20;
 /** What a run needs of the worker that has its job. */
 export interface StepJob {
   journal: Journal;
+  hasMailbox: boolean;
   /** Reports whether the worker is stopping, and would like to give the job back. */
   isStopping(): boolean;
   /** Is isStopping after an error, and waits briefly for a signal that may have caused it. */

@@ -62,6 +62,7 @@ export class StepRun {
   private readonly calls = new CallsInProgress();
   /** The entries of the patches that this run has recorded, by name. */
   private readonly patches = new Map<string, JournalEntry>();
+  private hasClosedMailbox = false;
   private hasExecutedStep = false;
   /** The steps that are executing, or still were at the job's timeout. */
   private stepsAtTimeout = 0;
@@ -111,6 +112,7 @@ export class StepRun {
     // The function may have skipped work, or have thrown because of the timeout, but a new run can go on from the recorded steps.
     const isCutShort = this.stopped ? this.stopped.source === 'function' : observedSignals.has(this.signal);
     if (isCutShort && this.hasStepAtTimeout) this.stopped = handBack();
+    if (!this.stopped && this.job?.hasMailbox && !this.hasClosedMailbox) await this.endMailbox().catch(() => {}); // an error has stopped the run
     if (!this.stopped) return result as R;
     // The server counts the items of a spawn for each lease, so middleware must not call the function again.
     if (this.stopped.source === 'function' && this.unfinishedSpawns > 0) this.stopped = { ...this.stopped, source: 'loss' };
@@ -248,6 +250,27 @@ export class StepRun {
       for (const failure of earlier) failure.isSuperseded = true;
       return this.raise(error, call.key);
     }
+  }
+
+  /** Resolves to the values that the mailbox had when it was closed, or to none if this run has already received those. */
+  async closeMailbox(): Promise<unknown[]> {
+    this.requireMailbox('closeMailbox');
+    if (this.hasClosedMailbox) return [];
+    return this.wait('mailbox_close', 'close_mailbox', {}, ({ returned }) => {
+      this.hasClosedMailbox = true;
+      return (returned ?? []).map(({ value }) => value);
+    });
+  }
+
+  requireMailbox(what: string): void {
+    if (!this.job?.hasMailbox) this.misuse(`${what} needs a task with mailbox: true`);
+  }
+
+  /** Closes the mailbox of a function that has returned without doing so. Unread values stop the run. */
+  private async endMailbox(): Promise<void> {
+    const { unread } = await this.request((journal) => journal.endMailbox());
+    if (unread === 0) return;
+    this.misuse(`the function has returned with unread values in its mailbox (${unread}): call closeMailbox before returning, and handle the values that it returns`);
   }
 
   /** Calls send with the number of the call, unless an earlier run has sent all items of the spawn. */
@@ -388,5 +411,6 @@ function handBack(): Stop {
 }
 
 function describe({ kind, name }: EntryKey): string {
-  return `${kind === 'signal_wait' ? 'the wait for the signal' : kind === 'child_wait' ? 'the wait for the children of' : kind} ${JSON.stringify(name)}`;
+  const subjects: Record<string, string> = { signal_wait: 'the wait for the signal', child_wait: 'the wait for the children of', mailbox_wait: 'receive' };
+  return `${subjects[kind] ?? kind} ${JSON.stringify(name)}`;
 }

@@ -3,6 +3,7 @@ import { toNumber } from '../core/numbers.js';
 import { HandlerTimeout, Postpone } from '../core/outcome.js';
 import { refusal } from '../core/schema.js';
 import { toMs, type Duration, type Time } from '../core/time.js';
+import type { JournalEntry } from '../gen/types.gen.js';
 import { entryName } from '../operations/journal.js';
 import { timeText } from '../operations/timers.js';
 import { toTransactor, type TransactionOf, type TransactionSource } from '../sql/transactions.js';
@@ -71,6 +72,16 @@ export interface Steps {
    * so each further call with this name gets it, in every replay. Like a wait, the call must be alone. In a direct call of the task, it is true.
    */
   patched(this: void, name: string): Promise<boolean>;
+  /**
+   * Resolves to the next value of the job's mailbox, and postpones the job until TaskJob.send has added one. It needs the option mailbox. name
+   * identifies this wait in the journal, and does not select a value. It throws SignalTimeout after timeoutMs.
+   */
+  receive<V = unknown>(this: void, name: string, options?: StepWaitOptions): Promise<V>;
+  /**
+   * Closes the job's mailbox, so that it refuses further values, and resolves to the unread ones in order. The result is recorded. A further call in
+   * the same run gets none. Like a wait, the call must be alone. If the function returns without it, unread values make the job a dead letter.
+   */
+  closeMailbox<V = unknown>(this: void): Promise<V[]>;
 }
 
 /** The message that the handler of a task with the option steps receives. */
@@ -174,6 +185,12 @@ async function stepOutsideJob(outer: AbortSignal, ...parameters: Parameters<type
   return JSON.parse(text) as unknown;
 }
 
+/** Returns the value of a wait for a signal or for the mailbox that has ended. */
+function receivedValue({ kind, name, state, value }: JournalEntry): unknown {
+  if (state !== 'timed_out') return value ?? null;
+  throw new SignalTimeout(`the ${kind === 'signal_wait' ? 'signal' : 'mailbox entry for'} ${JSON.stringify(name)} has not arrived in time`);
+}
+
 const METHODS = {
   step(this: Holder, ...parameters: Parameters<typeof toStep>): Promise<unknown> {
     if (!this[DELIVERY]) return stepOutsideJob(this.signal ?? new AbortController().signal, ...parameters);
@@ -183,11 +200,16 @@ const METHODS = {
     return inRun(this, 'sleep', async (run) => run.wait('sleep', name, run.checked('sleep', () => sleepLimit(until)), () => {}));
   },
   waitForSignal(this: Holder, name: string, options?: StepWaitOptions): Promise<unknown> {
-    return inRun(this, 'waitForSignal', async (run) =>
-      run.wait('signal_wait', name, run.checked('waitForSignal', () => waitLimit(options)), ({ state, value }) => {
-        if (state === 'timed_out') throw new SignalTimeout(`the signal ${JSON.stringify(name)} has not arrived in time`);
-        return value ?? null;
-      }));
+    return inRun(this, 'waitForSignal', async (run) => run.wait('signal_wait', name, run.checked('waitForSignal', () => waitLimit(options)), receivedValue));
+  },
+  receive(this: Holder, name: string, options?: StepWaitOptions): Promise<unknown> {
+    return inRun(this, 'receive', async (run) => {
+      run.requireMailbox('receive');
+      return run.wait('mailbox_wait', name, run.checked('receive', () => waitLimit(options)), receivedValue);
+    });
+  },
+  closeMailbox(this: Holder): Promise<unknown[]> {
+    return inRun(this, 'closeMailbox', (run) => run.closeMailbox());
   },
   patched(this: Holder, name: string): Promise<boolean> {
     if (!this[DELIVERY]) return Promise.resolve(name).then(entryName).then(() => true);

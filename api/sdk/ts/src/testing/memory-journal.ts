@@ -2,10 +2,11 @@ import { randomUUID } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { RegentError } from '../core/errors.js';
 import type {
-  AwaitResponse, Child, ChildPage, Job, JournalEntry, OpenJournalResponse, RecordResultResponse, RedriveJobResponse, SpawnResponse,
+  AwaitResponse, Child, ChildPage, EndMailboxResponse, Job, JournalEntry, OpenJournalResponse, RecordResultResponse, RedriveJobResponse, SpawnResponse,
 } from '../gen/types.gen.js';
 import type { EncodedJob } from '../tasks/job-store.js';
 import type { ChildTask, Chunk, EntryKey, Journal, StepError, WaitLimit } from '../tasks/journal.js';
+import { MemoryMailbox } from './memory-mailbox.js';
 
 const MAX_ENTRIES = 10_000;
 const MAX_VALUE_BYTES = 1 << 20;
@@ -55,6 +56,7 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
   private marked: JournalEntry[] = [];
   /** The children that count as canceled, although they go on for another caller. */
   private readonly givenUp = new Set<J>();
+  private readonly mailbox = new MemoryMailbox();
   private bytes = 0;
   /** The wait for which the job is postponed. */
   awaiting?: JournalEntry;
@@ -82,7 +84,7 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
     this.marked = [];
     this.parent.removeExpiry();
     const open = [...this.entries.values()].filter(({ state }) => state === 'waiting' || state === 'started');
-    const ended = [...this.entries.values()].filter((entry) => entry.kind !== 'signal' && !open.includes(entry));
+    const ended = [...this.entries.values()].filter((entry) => !isSent(entry) && !open.includes(entry));
     const entries = ended.filter(({ kind, name }) => step === undefined || (kind === 'step' && name === step));
     return Promise.resolve({ journalId: this.id, entries: structuredClone(entries), retrying: structuredClone([...this.retrying.values(), ...open]) });
   }
@@ -113,12 +115,17 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
     if ((timeoutMs === undefined ? Date.parse(until ?? '') : Date.now() + timeoutMs) >= END_OF_TIME) {
       throw refuse(400, `the wait ${JSON.stringify(key.name)} must end before the year 2200`);
     }
+    if (key.kind === 'mailbox_wait') {
+      if (this.mailbox.isClosedByCall) throw refuse(400, `the job cannot receive ${JSON.stringify(key.name)}, because it has closed its mailbox`);
+      this.mailbox.hasEnded = false;
+    }
     const earlier = this.find(key.kind, key.name, key.number);
     const entry = earlier ?? this.add({ ...key, call, state: 'waiting', until: timeoutMs === undefined ? until : new Date(Date.now() + timeoutMs).toISOString() });
     const leftMs = entry === this.skipped ? 0 : entry.until ? Date.parse(entry.until) - Date.now() : Infinity;
     const result = this.resultOf(entry) ?? (leftMs <= 0 ? { state: key.kind === 'sleep' ? 'completed' : 'timed_out' } : undefined);
     if (result) Object.assign(entry, result, { endedAt: new Date().toISOString() });
     else this.awaiting = entry;
+    if (key.kind.startsWith('mailbox_') && result?.state === 'completed') this.mailbox.take(entry);
     if (!result && !earlier) this.parent.restartAttempts();
     return { entry: structuredClone(entry), postponeMs: Math.min(leftMs, MAX_POSTPONE_MS) };
   }
@@ -126,6 +133,11 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
   reopen({ kind, name, number }: EntryKey): Promise<unknown> {
     const entry = this.find(kind, name, number)!;
     return Promise.resolve((entry.state !== 'completed' || (entry.value as { failed: number }).failed > 0) && this.marked.push(entry));
+  }
+
+  endMailbox(): Promise<EndMailboxResponse> {
+    this.mailbox.hasEnded = true;
+    return Promise.resolve({ unread: this.mailbox.unread.length });
   }
 
   async spawn(task: ChildTask, { name, call, position, last, jobs }: Chunk): Promise<SpawnResponse> {
@@ -166,17 +178,28 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
     return false;
   }
 
+  /** Adds a value to the mailbox, and reports whether it is a duplicate. */
+  send(text: string, state: Job['state'], id: string = randomUUID()): boolean {
+    if (this.find('mailbox_value', id)) return true;
+    if (state === 'completed' || state === 'canceling' || state === 'canceled') throw refuse(409, `the job is ${state}, so it takes no further value`);
+    if (this.mailbox.hasEnded || this.mailbox.isClosedByCall) throw refuse(409, 'the job has closed its mailbox');
+    // There must be room to receive all unread values, and to close the mailbox.
+    if (this.entries.size + this.mailbox.unread.length + 3 > MAX_ENTRIES) throw refuse(413, 'the job\'s journal has no room to receive a further value');
+    this.mailbox.values.push(this.add({ kind: 'mailbox_value', name: id, state: 'unread' }, text));
+    return false;
+  }
+
   /** Returns the entries that a redrive keeps, and those that it forgets. */
   divide(fromStep?: string): RedriveJobResponse {
     const [entries, written] = [this.ordered(), [...this.entries.values()]];
-    const isChosen = ({ kind, name }: JournalEntry) => kind !== 'signal' && name === fromStep;
+    const isChosen = (entry: JournalEntry) => !isSent(entry) && entry.name === fromStep;
     const first = entries.find(isChosen);
     if (fromStep !== undefined && !first) throw refuse(400, `the job has no step, wait or spawn ${JSON.stringify(fromStep)}`);
     // A signal is no call, so it counts by its arrival, and its wait cannot outlast it.
     const from = first ? written.findIndex(isChosen) : Infinity;
     const signals = new Set(written.filter(({ kind, name }, i) => kind === 'signal' && (i > from || name === fromStep)).map(({ name }) => name));
     const forgotten = entries.filter((entry) => this.marked.includes(entry)
-      || (entry.kind !== 'signal' && first !== undefined && rewindOrder(entry) >= rewindOrder(first))
+      || (!isSent(entry) && first !== undefined && rewindOrder(entry) >= rewindOrder(first))
       || (entry.kind.startsWith('signal') && entry.state === 'completed' && signals.has(entry.name)));
     return { kept: entries.filter((entry) => !forgotten.includes(entry)), forgotten };
   }
@@ -186,6 +209,7 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
     const { forgotten } = this.divide(fromStep);
     const childrenOf = (wanted: string) => forgotten.flatMap(({ kind, name }) => (kind === wanted && this.spawns.get(name)?.children) || []);
     const dropped = childrenOf('spawn');
+    this.mailbox.forget(forgotten);
     for (const entry of forgotten) {
       this.entries.delete(keyOf(entry));
       if (entry.kind === 'spawn') this.spawns.delete(entry.name);
@@ -214,9 +238,10 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
     this.skipped = this.awaiting;
   }
 
-  /** Copies the signals of a delayed job that this journal's job replaces. */
+  /** Copies the signals and values of a delayed job that this journal's job replaces. */
   takeSignals(replaced: MemoryJournal<J>): void {
     for (const [key, entry] of replaced.entries) this.entries.set(key, entry);
+    this.mailbox.values.push(...replaced.mailbox.values);
   }
 
   /** Returns all entries, with the counts of children. */
@@ -237,7 +262,7 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
 
   /** Reports whether a step, wait or spawn follows those that a run has reached. See _has_passed in patches.sql. */
   private hasLaterCall(nextCall: number): boolean {
-    const calls = [...this.entries.values(), ...this.retrying.values()].filter(({ kind }) => kind !== 'signal' && kind !== 'patch');
+    const calls = [...this.entries.values(), ...this.retrying.values()].filter((entry) => !isSent(entry) && entry.kind !== 'patch');
     const reachedSpawns = calls.filter((entry) => entry.kind === 'spawn' && entry.call! < nextCall && calls.find(({ call }) => call === entry.call) === entry);
     return calls.some((entry) => entry.call! >= nextCall && !reachedSpawns.some(({ name }) => this.spawns.get(name)!.beforeEnd?.has(entry)));
   }
@@ -245,6 +270,7 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
   /** Returns how a wait ends before its time. */
   private resultOf({ kind, name, until }: JournalEntry): Pick<JournalEntry, 'state' | 'value' | 'error'> | undefined {
     const isLate = (time?: string | null) => Date.parse(time ?? '') > Date.parse(until ?? '');
+    if (kind.startsWith('mailbox_')) return this.mailbox.resultOf(kind, isLate);
     const signal = kind === 'signal_wait' ? this.find('signal', name) : undefined;
     if (kind !== 'child_wait') return signal && !isLate(signal.createdAt) ? { state: 'completed', value: signal.value } : undefined;
     const { task, children } = this.spawns.get(name)!;
@@ -286,6 +312,11 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
 
 function keyOf({ kind, name, number }: Pick<JournalEntry, 'kind' | 'name' | 'number'>): string {
   return JSON.stringify([kind, name, number]);
+}
+
+/** Reports whether an entry has been sent to its job, and is thus no call of the function. */
+function isSent({ kind }: JournalEntry): boolean {
+  return kind === 'signal' || kind === 'mailbox_value';
 }
 
 /** Puts a patch between the call whose number it shares and the next one. */

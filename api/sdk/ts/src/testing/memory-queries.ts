@@ -67,7 +67,7 @@ function reasonToKeep(action: Action, job: MemoryJob, { includeCaught, fromStep 
     return `it has no step, wait or spawn ${JSON.stringify(fromStep)}`;
   }
   // Without a failed entry, a signal has had the wrong type.
-  const endsJob = entries.some(isFailure) ? isFailure : ({ kind }: JournalEntry) => kind === 'signal_wait';
+  const endsJob = entries.some(isFailure) ? isFailure : ({ kind }: JournalEntry) => kind === 'signal_wait' || kind === 'mailbox_wait';
   if (job.status.lastError?.includes('a redrive needs fromStep') && !(fromStep && job.journal.divide(fromStep).forgotten.some(endsJob))) {
     return 'it would fail again, because it has run steps after its failure; rewind it further with fromStep';
   }

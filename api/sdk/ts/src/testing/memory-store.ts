@@ -283,6 +283,16 @@ export class MemoryStore implements JobStore {
     return job.journal.signal(name, text, job.stateAt(Date.now()));
   }
 
+  async send(reference: string, text: string, id?: string): Promise<boolean> {
+    const job = await this.known(reference);
+    if (!job.store.hasMailbox) throw refuse(409, `the task ${JSON.stringify(job.store.task.name)} has no mailbox`);
+    return job.journal.send(text, job.stateAt(Date.now()), id);
+  }
+
+  get hasMailbox(): boolean {
+    return this.registration.calls.task?.jobs?.mailbox === true;
+  }
+
   async journal(reference: string): Promise<JournalEntry[]> {
     return (await this.known(reference)).journal.list();
   }
@@ -475,6 +485,7 @@ export class MemoryStore implements JobStore {
       if (!job.canSkipAhead && awaiting?.kind === 'signal_wait') {
         warnOnce(`a captured job of task ${JSON.stringify(this.task.name)} cannot finish until the test sends the signal ${JSON.stringify(awaiting.name)}`);
       }
+      if (!job.canSkipAhead && awaiting?.kind === 'mailbox_wait') warnOnce(`a captured job of task ${JSON.stringify(this.task.name)} cannot finish until the test sends a value`);
       await this.attempt(job, waiting);
       if (!job.journal.awaiting) return;
     }
@@ -520,8 +531,8 @@ export class MemoryStore implements JobStore {
   /** The journal restarts the attempts, and the job knows of its cancellation. */
   private stepJob(job: MemoryJob, controller: AbortController): StepJob {
     return {
-      journal: job.journal, isStopping: () => false, isAboutToStop: () => Promise.resolve(false), isLeaseLost: () => false, restartAttempts() {},
-      isCanceled: () => job.isCanceling, noteCanceled() {}, abort: (reason) => controller.abort(reason),
+      journal: job.journal, hasMailbox: this.hasMailbox, isStopping: () => false, isAboutToStop: () => Promise.resolve(false),
+      isLeaseLost: () => false, restartAttempts() {}, isCanceled: () => job.isCanceling, noteCanceled() {}, abort: (reason) => controller.abort(reason),
       mayRetry: (error) => mayRetry(this.registration.calls.retryOn, error, console.warn), log: console.warn,
     };
   }

@@ -19,11 +19,13 @@ class AwaitRequest:
     Attributes:
         kind (AwaitRequestKind):
         lease_id (str): The value from the popped message.
-        name (str): The name of the sleep, signal, spawn or patch.
+        name (str): The name of the sleep, signal, spawn, patch or mailbox_wait. That of a mailbox_close is
+            close_mailbox.
         offset (int): The value from the popped message.
         partition_id (str): The value from the popped message.
         consumer_group (None | str | Unset): Group that received the message.
-        number (int | Unset): How often the job's function has already waited for this signal or these children.
+        number (int | Unset): How often the job's function has already waited for this signal or these children, or for
+            a value under this name.
         timeout_ms (int | None | Unset): The duration of a sleep, or the timeout of another wait. Only the request that
             begins the wait counts.
         until (datetime.datetime | None | Unset): Instead of timeoutMs.

@@ -16,7 +16,7 @@ T = TypeVar("T", bound="JobAwaiting")
 class JobAwaiting:
     """
     Attributes:
-        kind (str): One of sleep, signal_wait and child_wait.
+        kind (str): One of sleep, signal_wait, mailbox_wait and child_wait.
         name (str):
         until (datetime.datetime | Unset): When the sleep ends, or the wait times out.
     """

@@ -30,6 +30,7 @@ class JobDetails:
         awaiting (JobAwaiting | Unset):
         has_journal (bool | Unset): Whether its journal has any entry, including a signal.
         parent (str | Unset): The reference of the job that has spawned it.
+        accepts_values (bool | Unset): Whether it has a mailbox that is open.
     """
 
     task: str
@@ -41,6 +42,7 @@ class JobDetails:
     awaiting: JobAwaiting | Unset = UNSET
     has_journal: bool | Unset = UNSET
     parent: str | Unset = UNSET
+    accepts_values: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -68,6 +70,8 @@ class JobDetails:
 
         parent = self.parent
 
+        accepts_values = self.accepts_values
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -91,6 +95,8 @@ class JobDetails:
             field_dict["hasJournal"] = has_journal
         if parent is not UNSET:
             field_dict["parent"] = parent
+        if accepts_values is not UNSET:
+            field_dict["acceptsValues"] = accepts_values
 
         return field_dict
 
@@ -132,6 +138,8 @@ class JobDetails:
 
         parent = d.pop("parent", UNSET)
 
+        accepts_values = d.pop("acceptsValues", UNSET)
+
         job_details = cls(
             task=task,
             created_at=created_at,
@@ -142,6 +150,7 @@ class JobDetails:
             awaiting=awaiting,
             has_journal=has_journal,
             parent=parent,
+            accepts_values=accepts_values,
         )
 
         job_details.additional_properties = d

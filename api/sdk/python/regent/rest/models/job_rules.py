@@ -23,6 +23,7 @@ class JobRules:
         on_cancel (bool | Unset): The task has the hook on_cancel, so a job that has been delivered stays canceling
             until that has run.
         parameters (Any | Unset): Describes the function of a Python task, so that each call has one stored form.
+        mailbox (bool | Unset): Each job has a mailbox, which its worker closes before it completes the job.
     """
 
     expires_ms: int | None | Unset = UNSET
@@ -32,6 +33,7 @@ class JobRules:
     unique: bool | Unset = UNSET
     on_cancel: bool | Unset = UNSET
     parameters: Any | Unset = UNSET
+    mailbox: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -57,6 +59,8 @@ class JobRules:
 
         parameters = self.parameters
 
+        mailbox = self.mailbox
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update({})
@@ -74,6 +78,8 @@ class JobRules:
             field_dict["onCancel"] = on_cancel
         if parameters is not UNSET:
             field_dict["parameters"] = parameters
+        if mailbox is not UNSET:
+            field_dict["mailbox"] = mailbox
 
         return field_dict
 
@@ -109,6 +115,8 @@ class JobRules:
 
         parameters = d.pop("parameters", UNSET)
 
+        mailbox = d.pop("mailbox", UNSET)
+
         job_rules = cls(
             expires_ms=expires_ms,
             needs_partition=needs_partition,
@@ -117,6 +125,7 @@ class JobRules:
             unique=unique,
             on_cancel=on_cancel,
             parameters=parameters,
+            mailbox=mailbox,
         )
 
         job_rules.additional_properties = d

@@ -38,7 +38,8 @@ class PoppedMessage:
         unordered (bool | Unset): The queue is unordered, so an acknowledgment needs the leaseId and affects no other
             message, unless it is completed with an offset.
         last_attempt (bool | Unset): Only on the queue of a task: the message has no retry left, so a failure ends it.
-        has_journal (bool | Unset): The job has recorded a step, wait or spawn, so code without steps must not run it.
+        has_journal (bool | Unset): The job has recorded a step, wait or spawn, or has a value in its mailbox, so code
+            without steps must not run it.
     """
 
     consumer_group: str

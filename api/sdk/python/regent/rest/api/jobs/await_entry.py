@@ -105,12 +105,13 @@ def sync_detailed(
     client: AuthenticatedClient,
     body: AwaitRequest,
 ) -> Response[AwaitResponse | Error]:
-    """Wait for a time, a signal or children, or record a patch
+    """Wait for a time, a signal, a value or children, record a patch, or close the mailbox
 
      It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs
     as its delay. A patch completes at once. Its value is false if the job already had a step, wait or
-    spawn from call on when it first asked, and otherwise true. Returns 409 without the lease. The
-    request is safe to retry.
+    spawn from call on when it first asked, and otherwise true. A mailbox_wait receives the next value
+    of the mailbox. A mailbox_close completes at once, and returns the unread values. Returns 409
+    without the lease. The request is safe to retry.
 
     Args:
         body (AwaitRequest):
@@ -139,12 +140,13 @@ def sync(
     client: AuthenticatedClient,
     body: AwaitRequest,
 ) -> AwaitResponse | Error | None:
-    """Wait for a time, a signal or children, or record a patch
+    """Wait for a time, a signal, a value or children, record a patch, or close the mailbox
 
      It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs
     as its delay. A patch completes at once. Its value is false if the job already had a step, wait or
-    spawn from call on when it first asked, and otherwise true. Returns 409 without the lease. The
-    request is safe to retry.
+    spawn from call on when it first asked, and otherwise true. A mailbox_wait receives the next value
+    of the mailbox. A mailbox_close completes at once, and returns the unread values. Returns 409
+    without the lease. The request is safe to retry.
 
     Args:
         body (AwaitRequest):
@@ -168,12 +170,13 @@ async def asyncio_detailed(
     client: AuthenticatedClient,
     body: AwaitRequest,
 ) -> Response[AwaitResponse | Error]:
-    """Wait for a time, a signal or children, or record a patch
+    """Wait for a time, a signal, a value or children, record a patch, or close the mailbox
 
      It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs
     as its delay. A patch completes at once. Its value is false if the job already had a step, wait or
-    spawn from call on when it first asked, and otherwise true. Returns 409 without the lease. The
-    request is safe to retry.
+    spawn from call on when it first asked, and otherwise true. A mailbox_wait receives the next value
+    of the mailbox. A mailbox_close completes at once, and returns the unread values. Returns 409
+    without the lease. The request is safe to retry.
 
     Args:
         body (AwaitRequest):
@@ -200,12 +203,13 @@ async def asyncio(
     client: AuthenticatedClient,
     body: AwaitRequest,
 ) -> AwaitResponse | Error | None:
-    """Wait for a time, a signal or children, or record a patch
+    """Wait for a time, a signal, a value or children, record a patch, or close the mailbox
 
      It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs
     as its delay. A patch completes at once. Its value is false if the job already had a step, wait or
-    spawn from call on when it first asked, and otherwise true. Returns 409 without the lease. The
-    request is safe to retry.
+    spawn from call on when it first asked, and otherwise true. A mailbox_wait receives the next value
+    of the mailbox. A mailbox_close completes at once, and returns the unread values. Returns 409
+    without the lease. The request is safe to retry.
 
     Args:
         body (AwaitRequest):

@@ -47,6 +47,23 @@ class InDatabase(TestCase):
                 job_of(result).send_signal("go")
                 self.assertEqual(self.finished(result).return_value, answers)
 
+    def test_a_mailbox(self) -> None:
+        result = tasks.chat.enqueue(True)
+        self.run_jobs()
+        job = job_of(result)
+        self.assertEqual([job.send("a", id="x"), job.send("b", id="x"), job.send("c")], [False, True, False])
+        self.assertEqual((job.unread(), self.finished(result).return_value), (["a", "c"], ["a", "c"]))
+        self.assertRaisesRegex(RegentError, "409", job.send, "late")
+        self.assertEqual(notes(), [])  # the transaction is still usable
+
+    def test_an_unread_value_fails_the_task(self) -> None:
+        seen, job = listen(self), job_of(tasks.chat.enqueue(False))
+        job.send("a")
+        job.send("b")
+        self.assertRaisesRegex(DeadLetter, "call close_mailbox", self.run_jobs)
+        self.assertEqual((job.status().state, job.unread()), ("dead_letter", ["b"]))
+        self.assertEqual([status for name, status, _ in seen if name == "finished"], ["FAILED"])
+
     def test_a_failed_child(self) -> None:
         result = tasks.summarize.enqueue("a")
         job_of(result).send_signal("number", 0)

@@ -60,6 +60,13 @@ def nap() -> str:
     return str(regent.wait_for_signal("never", timeout=HOUR))
 
 
+@task
+@options(steps=True, mailbox=True)
+def chat(closes: bool) -> list[str]:
+    first = regent.receive("first", str)
+    return [first, *regent.close_mailbox(str)] if closes else [first]
+
+
 IS_DEPLOYED = False
 
 
