@@ -125,8 +125,9 @@ BEGIN
     ASSERT queen.log_await_entry_v1(h.partition_id, h.at, h.lease_id, 'mailbox_wait', 'second') ->> 'canceled' = 'true';
     PERFORM pg_temp.is(pg_temp.close(q), '', q), pg_temp.postpone(q), pg_temp.is(pg_temp.hooks(q), '0', q);
     PERFORM pg_temp.is(pg_temp.mailbox(v_ref), '1:received 2:unread 3:unread', q), pg_temp.end_hook(q);
-    PERFORM pg_temp.enqueue(q, 2, '[{}]'), queen.log_move_arrivals_step_v1();
-    v_ref := (pg_temp.job(q, 2)).reference;
+    PERFORM pg_temp.enqueue(q, 1, '[{}]');
+    PERFORM queen.log_move_arrivals_step_v1();
+    v_ref := (pg_temp.job(q, 1)).reference;
     PERFORM queen.send_to_job_v1(v_ref, '1'), pg_temp.is(pg_temp.cancel_job(v_ref), 'canceled', 'not started');
     PERFORM pg_temp.is(pg_temp.mailbox(v_ref), '1:unread', 'not started');
 END $$;
@@ -151,7 +152,8 @@ BEGIN
         END IF;
         PERFORM pg_temp.is(ARRAY[queen.send_to_job_v1(v_ref, '9', 'z'), queen.send_to_job_v1(v_ref, '2', 'a')], '{t,f}', q);
         PERFORM pg_temp.redrive(v_ref) WHERE q = 'failed';
-        PERFORM pg_temp.pass('1 hour'), queen.log_move_arrivals_step_v1();
+        PERFORM pg_temp.pass('1 hour');
+        PERFORM queen.log_move_arrivals_step_v1();
         PERFORM pg_temp.is(ARRAY[queen.send_to_job_v1(v_ref, '9', 'z'), queen.send_to_job_v1(v_ref, '3')], '{t,f}', q);
         PERFORM pg_temp.is(pg_temp.take(q), '0', q), pg_temp.is(pg_temp.receive(q, 'first'), 'completed 1', q);
         PERFORM pg_temp.is(pg_temp.close(q), '2 3', q);

@@ -3433,7 +3433,7 @@ type JournalEntry struct {
 	Outputs []json.RawMessage `json:"outputs,omitempty"`
 
 	// Returned Only for a worker: the values that a mailbox_close returns, in order.
-	Returned *[]MailboxValue `json:"returned,omitempty"`
+	Returned []MailboxValue `json:"returned,omitempty"`
 
 	// State One of completed, retrying and failed (a step), waiting, timed_out (a wait) and started (a spawn that has not read all of its items). A mailbox_value is unread, received, or returned by mailbox_close.
 	//
@@ -4051,7 +4051,7 @@ type LoggedOut struct {
 
 // MailboxValue defines model for MailboxValue.
 type MailboxValue struct {
-	Value any `json:"value"`
+	Value json.RawMessage `json:"value"`
 }
 
 // MaintenanceStatus defines model for MaintenanceStatus.
@@ -7165,7 +7165,7 @@ type SendRequest struct {
 	ID *string `json:"id,omitempty"`
 
 	// Value Any JSON value of at most 1 MiB; by default null.
-	Value any `json:"value,omitempty"`
+	Value json.RawMessage `json:"value,omitempty"`
 }
 
 // SendResponse defines model for SendResponse.

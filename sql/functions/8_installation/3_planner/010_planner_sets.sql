@@ -24,7 +24,7 @@ LANGUAGE sql IMMUTABLE AS $$
             'list_task_errors_v1', 'locate_jobs_v1', 'locate_jobs_v2', 'log_ack_upto_v1', 'log_ack_v2', 'log_apply_timers_v1',
             'log_await_entry_v1', 'log_call_journals_v1', 'log_check_controls_v2', 'log_check_jobs_step_v1', 'log_check_partitions_v1',
             'log_claim_receipt_v1', 'log_claim_v1', 'log_compact_step_v1', 'log_complete_v1', 'log_complete_with_outputs_v1',
-            'log_count_matching_jobs_v1', 'log_enqueue_v2', 'log_expire_stream_state_step_v1', 'log_export_v1',
+            'log_count_matching_jobs_v1', 'log_end_mailbox_v1', 'log_enqueue_v2', 'log_expire_stream_state_step_v1', 'log_export_v1',
             'log_extend_lease_v1', 'log_extend_leases_v1', 'log_feed_step_v1', 'log_fetch_v2', 'log_fetch_v3', 'log_find_jobs_v1',
             'log_find_push_v1', 'log_fire_timers_step_v1', 'log_get_group_deletion_v1', 'log_index_times_step_v1',
             'log_is_shared_queue_v1', 'log_kafka_end_transaction_v1', 'log_list_changes_v2', 'log_list_child_outputs_v1',
@@ -36,8 +36,8 @@ LANGUAGE sql IMMUTABLE AS $$
             'log_sink_plan_v1', 'log_sink_read_v2', 'log_slice_task_v1', 'log_spawn_jobs_v1', 'log_store_child_output_v1',
             'log_stream_cycle_v1', 'log_subscribe_v1', 'log_sweep_many_step_v1', 'log_sweep_step_v1', 'log_withhold_jobs_v1',
             'pause_schedule_v1', 'pop_discovery_v2', 'pop_v1', 'pop_v2', 'record_result_v1', 'redrive_job_v1', 'refuse_job_v1',
-            'retry_job_v1', 'schedule_v2', 'search_jobs_v1', 'seek_consumer_group_v1', 'set_output_v1', 'set_progress_v1',
-            'log_end_mailbox_v1', 'send_to_job_v1', 'signal_job_v1']),
+            'retry_job_v1', 'schedule_v2', 'search_jobs_v1', 'seek_consumer_group_v1', 'send_to_job_v1', 'set_output_v1', 'set_progress_v1',
+            'signal_job_v1']),
 
         -- Reuses plans, where planning would cost more than execution, as in a function that is called for each
         -- partition.

@@ -43,9 +43,8 @@ LANGUAGE sql STABLE AS $$
                 'push_jsonb_v1', 'push_jsonb_v2', 'push_many_jsonb_v1', 'push_many_jsonb_v2', 'push_many_v1', 'push_many_v2',
                 'push_v1', 'push_v2', 'put_stream_state_v1', 'read_v1', 'read_v2', 'record_result_v1', 'record_trace_v1',
                 'reference_v1', 'refuse_job_v1', 'register_stream_query_v1', 'rerun_jobs_step_v1', 'rerun_jobs_v1', 'retry_job_v1',
-                'retry_jobs_step_v1', 'retry_jobs_v1', 'schedule_v1', 'schedule_v2', 'seek_consumer_group_v1', 'set_output_v1',
-                'set_progress_v1', 'set_schedule_v1', 'set_stream_expiry_v1', 'send_to_job_v1', 'signal_job_v1',
-                'update_subscription_v1']),
+                'retry_jobs_step_v1', 'retry_jobs_v1', 'schedule_v1', 'schedule_v2', 'seek_consumer_group_v1', 'send_to_job_v1', 'set_output_v1',
+                'set_progress_v1', 'set_schedule_v1', 'set_stream_expiry_v1', 'signal_job_v1', 'update_subscription_v1']),
             ('queen_admin', ARRAY[
                 'ack_lease_v1', 'ack_offset_v1', 'ack_v1', 'adopt_task_v1', 'begin_step_v1', 'cancel_job_v1', 'cancel_job_v2',
                 'cancel_jobs_step_v1',
@@ -95,10 +94,9 @@ LANGUAGE sql STABLE AS $$
                 'repair_clock_v1', 'repair_sequences_v1', 'replay_dead_letter_v1', 'rerun_jobs_step_v1', 'rerun_jobs_v1',
                 'resume_queue_v1', 'retire_definition_v1', 'retry_job_v1', 'retry_jobs_step_v1', 'retry_jobs_v1',
                 'retry_message_v1', 'revoke_api_key_v1', 'run_maintenance_v1', 'schedule_v1', 'schedule_v2',
-                'search_dead_letters_v1', 'search_jobs_v1', 'search_messages_v1', 'seek_consumer_group_v1', 'set_group_controls_v1',
+                'search_dead_letters_v1', 'search_jobs_v1', 'search_messages_v1', 'seek_consumer_group_v1', 'send_to_job_v1', 'set_group_controls_v1',
                 'set_kv_quota_v1', 'set_kv_switches_v1', 'set_maintenance_v1', 'set_output_v1', 'set_progress_v1',
-                'set_schedule_v1', 'set_stream_expiry_v1', 'send_to_job_v1', 'signal_job_v1',
-                'summarize_dead_letters_v1', 'update_subscription_v1',
+                'set_schedule_v1', 'set_stream_expiry_v1', 'signal_job_v1', 'summarize_dead_letters_v1', 'update_subscription_v1',
                 'verify_partitions_v1', 'verify_v1'])
         ) w (grantee, names)
         JOIN pg_catalog.pg_proc p ON p.pronamespace = 'queen'::regnamespace AND p.proname = ANY (w.names)
