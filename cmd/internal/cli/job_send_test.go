@@ -13,7 +13,7 @@ func TestJobSend(t *testing.T) {
 		reference, _, lease := s.startWithSteps()
 		require.Contains(t, s.run(1, "job send Q yes"), "VALUE must be one JSON value")
 		require.Contains(t, s.run(1, "job send Q"), "give VALUE")
-		require.Contains(t, s.run(1, "job send Q 1 --value-id", "a\x1bb"), "id must have")
+		require.Regexp(t, `id .*control character`, s.run(1, "job send Q 1 --value-id", "a\x1bb"))
 		s.run(4, "job send --queue Q --id missing 1")
 
 		const value = `{"by":"<ada>","limit":9007199254740993}`
