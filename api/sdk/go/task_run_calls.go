@@ -87,7 +87,7 @@ func (r *jobRun) admit(c *runCall) error {
 			return r.stopLocked(misuse("%v cannot begin while %v is in progress: %s", c.entryKey, other.entryKey, sequentialForm))
 		}
 	}
-	if !c.isWait() {
+	if !c.isWait() || c.kind == kindMailboxWait || c.kind == kindMailboxClose {
 		for i := range r.failures {
 			r.failures[i].isPast = true
 		}

@@ -140,7 +140,7 @@ type receivedFailure struct {
 	key   entryKey
 	err   error
 	stack string
-	// isPast means that a step or spawn has begun since, which may depend on it.
+	// isPast means that a step, a spawn or a use of the mailbox has begun since, which may depend on it.
 	isPast bool
 }
 

@@ -160,6 +160,23 @@ BEGIN
     END LOOP;
 END $$;
 
+-- A delayed job keeps its values when it is rescheduled or debounced.
+DO $$
+DECLARE
+    v_option text;
+    v_options jsonb;
+    v_ref text;
+BEGIN
+    FOREACH v_option IN ARRAY '{transactionId,debounceKey}'::text[] LOOP
+        v_options := jsonb_build_object(v_option, 'x', 'delayMs', 60000);
+        PERFORM queen.define_job_queue_v1(v_option, '{"jobs": {"mailbox": true}}');
+        PERFORM queen.send_to_job_v1(j.reference, '1') FROM queen.enqueue_v2(v_option, '1', v_options) j;
+        v_ref := (SELECT j.reference FROM queen.enqueue_v2(v_option, '2', v_options || '{"delayMs": 90000}') j);
+        UPDATE queen.job_checks SET due_at = now();
+        PERFORM pg_temp.run_checks(), pg_temp.is(pg_temp.mailbox(v_ref), '1:unread', v_option);
+    END LOOP;
+END $$;
+
 -- Refusals, limits, patches and the clock.
 DO $$
 DECLARE

@@ -84,6 +84,18 @@ var mailboxScenarios = []stepScenario{
 		j.ends("completed")
 		require.Equal(c, `a:SignalTimeout remind b=1`, j.lastRun())
 	}},
+	{"mailbox: a redrive keeps a timeout that later calls have followed", func(c *stepCase) {
+		for _, later := range []op{receive("b"), closeMailbox} {
+			j := c.newJob("chat")
+			poll := receive("a").withMs(briefMs).caught()
+			j.replace(poll, j.posting(1), later, dead("no"))
+			j.enqueue().fails(`no`)
+			j.replace(poll, later)
+			j.redrive()
+			j.ends("completed")
+			require.Regexp(c, `^a:SignalTimeout (b=1|late=\[1\])$`, j.lastRun())
+		}
+	}},
 	{"mailbox: a rewind puts back the values and opens the mailbox", func(c *stepCase) {
 		j := c.newJob("chat")
 		j.replace(plainStep("begin", j.posting(1), j.posting(2), j.posting(3)), receive("a"), receive("b"), closeMailbox, dead("no"))

@@ -103,7 +103,7 @@ class Run:
         self._step_error: tuple[BaseException, Entry | None] | None = None  # the first that is not final
         self._given_up: Key | None = None  # a step or spawn whose task was canceled
         self._failures: dict[BaseException, tuple[Key, BaseException | None]] = {}  # recorded ones, with their causes
-        self._latest_failures: list[Key] = []  # those since the last step or spawn began
+        self._latest_failures: list[Key] = []  # those since the last step, spawn or use of the mailbox began
         self._stopped_steps: set[str] = set()
         self._has_ended = False
 
@@ -212,7 +212,7 @@ class Run:
             self._calls[ended] = key, role
             if kind in _WAITS:
                 self._unanswered.add(key)
-            else:
+            if kind not in _WAITS or kind.startswith("mailbox_"):  # what it does or takes may depend on those failures
                 self._latest_failures.clear()
         token = _current_spawns.set((*spawns, ended) if kind == "spawn" else spawns)
         try:

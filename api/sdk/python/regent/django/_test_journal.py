@@ -26,6 +26,7 @@ _CALLS = {
     "record": f"log_record_result_v1({_LEASE}, i.name, i.value::json, i.error, {_GROUP}, {_RETRY}, {_CALL})",
     "await": f'log_await_entry_v1({_LEASE}, i.kind, i.name, i.number, i."timeoutMs", i.until, {_GROUP}, {_CALL})',
     "reopen": f"log_reopen_entry_v1({_LEASE}, i.kind, i.name, i.number, {_GROUP})",
+    "end-mailbox": f"log_end_mailbox_v1({_LEASE}, {_GROUP})",
     "spawn": f"log_spawn_jobs_v1({_LEASE}, i.name, i.position, i.last, i.queue, i.payloads, i.jobs, i.items, "
     f"{_GROUP}, {_CALL})",
     "define": "ensure_job_queue_v1(i.queue, i.definition)",

@@ -69,7 +69,7 @@ export class StepRun {
   private unfinishedSpawns = 0;
   /** By their errors. */
   private readonly failures = new Map<unknown, Failure>();
-  /** Those since the last step or spawn began, which a redrive forgets. */
+  /** Those since the last step, spawn or use of the mailbox began, which a redrive forgets. */
   private latestFailures: Failure[] = [];
   /** What stop has thrown, which is never the error of a step. */
   private readonly reasons = new Set<unknown>();
@@ -301,8 +301,8 @@ export class StepRun {
     const key = { kind, name, number: this.uses.get(keyOf({ kind, name })) ?? 0 };
     if (key.number > 0 && !kind.endsWith('_wait')) this.misuse(`the name ${quoted} is used for more than one ${kind}; in a loop, add a number to it`);
     if (kind !== 'patch') this.uses.set(keyOf({ kind, name }), key.number + 1); // all calls for a patch share one entry
-    if (!isWait(key)) this.latestFailures = [];
-    else if (this.phase === 'settling') this.refuseUnawaited(key);
+    if (!isWait(key) || kind.startsWith('mailbox_')) this.latestFailures = []; // what it does or takes may depend on them
+    if (isWait(key) && this.phase === 'settling') this.refuseUnawaited(key);
     const call = this.calls.begin(key, (other) => this.misuse(`${describe(key)} cannot begin while ${describe(other.key)} is in progress, because `
       + 'a wait must be alone: finish one before the other begins, as in await step(...) and then await waitForSignal(...)'));
     // The callbacks of one promise run in the order in which they were added, so the calls take their numbers in that order.
