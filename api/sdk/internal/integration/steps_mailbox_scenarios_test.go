@@ -87,13 +87,13 @@ var mailboxScenarios = []stepScenario{
 	{"mailbox: a redrive keeps a timeout that later calls have followed", func(c *stepCase) {
 		for _, later := range []op{receive("b"), closeMailbox} {
 			j := c.newJob("chat")
-			poll := receive("a").withMs(briefMs).caught()
+			poll := try(receive("a").withMs(briefMs)).except(note("timeout"))
 			j.replace(poll, j.posting(1), later, dead("no"))
 			j.enqueue().fails(`no`)
 			j.replace(poll, later)
 			j.redrive()
 			j.ends("completed")
-			require.Regexp(c, `^a:SignalTimeout (b=1|late=\[1\])$`, j.lastRun())
+			require.Regexp(c, `^timeout (b=1|late=\[1\])$`, j.lastRun())
 		}
 	}},
 	{"mailbox: a rewind puts back the values and opens the mailbox", func(c *stepCase) {
