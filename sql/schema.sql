@@ -460,6 +460,7 @@ CREATE TABLE queen.job_journal (
 ) WITH (autovacuum_vacuum_scale_factor=0.05, autovacuum_vacuum_cost_delay=0, vacuum_truncate=off);
 CREATE INDEX job_journal_call_idx ON queen.job_journal USING btree (partition_id, "offset", COALESCE(call_number, "position"), "position") WHERE ("position" > 0);
 CREATE INDEX job_journal_position_idx ON queen.job_journal USING btree (partition_id, "offset", "position") WHERE ("position" > 0);
+CREATE INDEX job_journal_unread_idx ON queen.job_journal USING btree (partition_id, "offset", created_at) WHERE (state = 'unread'::text);
 CREATE INDEX job_journal_waiting_idx ON queen.job_journal USING btree (partition_id, "offset", "position") WHERE (state = 'waiting'::text);
 
 -- How far each spawn of a job has read its items.
