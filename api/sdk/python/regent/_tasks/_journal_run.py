@@ -47,7 +47,11 @@ Entry = dict[str, Any]
 
 _WAITS = ("sleep", "signal_wait", "child_wait", "patch", "mailbox_wait", "mailbox_close")
 _REPEATABLE = ("signal_wait", "child_wait", "mailbox_wait")
-_SUBJECTS = {"signal_wait": "the wait for signal", "child_wait": "the wait for the children of", "mailbox_wait": "receive"}
+_SUBJECTS = {
+    "signal_wait": "the wait for signal",
+    "child_wait": "the wait for the children of",
+    "mailbox_wait": "receive",
+}
 _SEQUENTIAL = "a wait must be alone: finish one before the other begins, as in await astep(...); await asleep(...)"
 _TIMED_OUT = "the job has timed out during a step, and goes on in a new run"
 _UNDECRYPTABLE_DELAY = 10

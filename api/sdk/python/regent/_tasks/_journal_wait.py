@@ -16,8 +16,12 @@ T = TypeVar("T")
 
 Timeout = float | timedelta | None
 
-_SUBJECTS = {"sleep": "the end of sleep", "signal_wait": "the signal", "child_wait": "the children of",
-             "mailbox_wait": "a value in"}
+_SUBJECTS = {
+    "sleep": "the end of sleep",
+    "signal_wait": "the signal",
+    "child_wait": "the children of",
+    "mailbox_wait": "a value in",
+}
 
 
 def sleep(name: str, duration: float | timedelta | datetime) -> None:

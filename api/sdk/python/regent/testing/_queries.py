@@ -55,7 +55,8 @@ def reason_to_keep(action: str, job: CapturedJob, request: Row) -> str | None:
     if "a redrive needs from_step" in (job._members["lastError"] or ""):
         failures = {key for key, entry in job._journal.entries.items() if _is_failure(key[0], entry)}
         # Without one, a value has had the wrong type.
-        if step is None or not forgotten & (failures or {key for key in forgotten if key[0] in ("signal_wait", "mailbox_wait")}):
+        waits = {key for key in forgotten if key[0] in ("signal_wait", "mailbox_wait")}
+        if step is None or not forgotten & (failures or waits):
             return "it would fail again, because it has run steps after its failure; rewind it further with from_step"
     if job._is_caught() and not request.get("includeCaught"):
         return "a parent has continued without the job"
