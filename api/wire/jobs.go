@@ -50,6 +50,8 @@ type JobDetails struct {
 	Parent     string       `json:"parent,omitempty" doc:"The reference of the job that has spawned it."`
 
 	RecentEmittedAfter string `json:"recentEmittedAfter,omitempty" doc:"The cursor after which its latest 500 emitted items begin. Absent if it has never emitted a value."`
+
+	AcceptsValues bool `json:"acceptsValues,omitempty" doc:"Whether it has a mailbox that is open."`
 }
 
 // Waits reports whether a job is still to run, but does not run now.

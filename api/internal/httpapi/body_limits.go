@@ -30,6 +30,7 @@ func (c Config) valueLimits() map[string]valueLimit {
 		"apply-journal-calls": {"value", maxJournalValue},
 		"emit-values":         {"values", maxJournalValue},
 		"record-result":       {"value", maxJournalValue},
+		"send-to-job":         {"value", maxJournalValue},
 		"signal-job":          {"value", maxJournalValue},
 		"set-output":          {"output", consume.MaxOutput},
 		"set-progress":        {"progress", consume.MaxOutput},

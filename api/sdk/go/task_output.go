@@ -42,7 +42,7 @@ func (t *Task[P, R]) newHandler(w *worker) handler {
 			return err
 		}
 		if t.options.Steps {
-			return handlerWithSteps(w, sender, handle)
+			return handlerWithSteps(w, sender, t.options.Mailbox, handle)
 		}
 		return handlerWithoutSteps(w, sender, handle)
 	}

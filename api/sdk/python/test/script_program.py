@@ -183,6 +183,15 @@ class Run:
             case "emitted":
                 items = self.tasks[call["task"]].job(call["reference"]).emitted(after=call.get("id"))
                 return [describe_item(item) for item in ([item async for item in items] if self.is_async else items)]
+            case "receive":
+                return await self.use(regent, "receive", name, timeout=seconds(call))
+            case "closeMailbox":
+                return await self.use(regent, "close_mailbox")
+            case "mail":
+                job = self.tasks[call["task"]].job(call["reference"])
+                return await done(job.send(value, id=call.get("id"), within=self.connection))
+            case "unread":
+                return await done(self.tasks[call["task"]].job(call["reference"]).unread())
             case "redrive":
                 await done(self.tasks[call["task"]].job(call["reference"]).redrive(from_step=value))
             case "journal":
@@ -290,6 +299,7 @@ async def scripts(other: Any, config: Config) -> None:
         tasks[task["name"]] = client.task(
             task["name"],
             steps=task["steps"],
+            mailbox=task.get("mailbox", False),
             retry_limit=task["retryLimit"],
             backoff=0.001,
             max_backoff=1,

@@ -45,6 +45,9 @@ class MemoryLink(Link):
             return {"results": [{"status": journal.emitted.store(b)} for b in json.loads(request)["batches"]]}
         if action == "children":
             return {"children": journal.spawns[request["name"]].outcomes()}
+        if action == "end-mailbox":
+            journal.mailbox.has_ended = True
+            return {"unread": len(journal.mailbox.unread())}
         if action == "reopen":
             journal.mark((request["kind"], request["name"], request["number"]))
             return {}

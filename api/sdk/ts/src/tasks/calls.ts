@@ -54,7 +54,7 @@ export function taskCalls<T, R>(handler: StepHandler<T, R>, options: SchemaOptio
         const onBegin = (flush: () => Promise<void>) => void (ended || ([flushValues, span.lease.flushProgress] = [flush, flushBeforeAck]));
         return { sender: emitSenderOf(worker), lease: { partitionId, offset, leaseId, consumerGroup }, onBegin };
       });
-      const delivery = new StepDelivery(values, shared && stepJob(worker, span, shared, values));
+      const delivery = new StepDelivery(values, shared && stepJob(worker, span, shared, values, definition.jobs?.mailbox === true));
       const job = { queue: worker.queue, setProgress, isCanceled: () => span.lease.hasCanceled(span.start, span.end) };
       const calls = singleCalls<T>(async (message) => void (output = await delivery.call(handler, toTaskMessage(message, job))), options);
       const ownOutput: OwnOutput = { message: span.lease.messages[span.start] };
@@ -92,12 +92,13 @@ function emitSenderOf(worker: WorkerBase): EmitSender {
   return sender;
 }
 
-function stepJob(worker: WorkerBase, span: Span, calls: JournalCalls, values: JobValues): StepJob {
+function stepJob(worker: WorkerBase, span: Span, calls: JournalCalls, values: JobValues, hasMailbox: boolean): StepJob {
   const { lease, start } = span;
   const message = lease.messages[start];
   return {
     journal: new DatabaseJournal(worker.caller, calls, message, reference(worker.queue, message.partition, message.transactionId, message.offset ?? '')),
     values,
+    hasMailbox,
     isStopping: () => worker.stopping.signal.aborted,
     isAboutToStop: (error) => stopExcuses(worker, lease, span.attempt, error),
     isLeaseLost: () => lease.hold === 'dropped',

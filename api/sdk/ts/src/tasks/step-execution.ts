@@ -19,6 +19,7 @@ const MAX_REPEATS = 20;
 export interface StepJob {
   journal: Journal;
   values: JobValues;
+  hasMailbox: boolean;
   /** Reports whether the worker is stopping, and would like to give the job back. */
   isStopping(): boolean;
   /** Is isStopping after an error, and waits briefly for a signal that may have caused it. */

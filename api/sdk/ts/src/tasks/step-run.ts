@@ -62,13 +62,14 @@ export class StepRun {
   private readonly calls = new CallsInProgress();
   /** The entries of the patches that this run has recorded, by name. */
   private readonly patches = new Map<string, JournalEntry>();
+  private hasClosedMailbox = false;
   private hasExecutedStep = false;
   /** The steps that are executing, or still were at the job's timeout. */
   private stepsAtTimeout = 0;
   private unfinishedSpawns = 0;
   /** By their errors. */
   private readonly failures = new Map<unknown, Failure>();
-  /** Those since the last step or spawn began, which a redrive forgets. */
+  /** Those since the last step, spawn or use of the mailbox began, which a redrive forgets. */
   private latestFailures: Failure[] = [];
   /** What stop has thrown, which is never the error of a step. */
   private readonly reasons = new Set<unknown>();
@@ -111,6 +112,7 @@ export class StepRun {
     // The function may have skipped work, or have thrown because of the timeout, but a new run can go on from the recorded steps.
     const isCutShort = this.stopped ? this.stopped.source === 'function' : observedSignals.has(this.signal);
     if (isCutShort && this.hasStepAtTimeout) this.stopped = handBack();
+    if (!this.stopped && this.job?.hasMailbox && !this.hasClosedMailbox) await this.endMailbox().catch(() => {}); // an error has stopped the run
     if (!this.stopped) return result as R;
     // The server counts the items of a spawn for each lease, so middleware must not call the function again.
     if (this.stopped.source === 'function' && this.unfinishedSpawns > 0) this.stopped = { ...this.stopped, source: 'loss' };
@@ -250,6 +252,27 @@ export class StepRun {
     }
   }
 
+  /** Resolves to the values that the mailbox had when it was closed, or to none if this run has already received those. */
+  async closeMailbox(): Promise<unknown[]> {
+    this.requireMailbox('closeMailbox');
+    if (this.hasClosedMailbox) return [];
+    return this.wait('mailbox_close', 'close_mailbox', {}, ({ returned }) => {
+      this.hasClosedMailbox = true;
+      return (returned ?? []).map(({ value }) => value);
+    });
+  }
+
+  requireMailbox(what: string): void {
+    if (!this.job?.hasMailbox) this.misuse(`${what} needs a task with mailbox: true`);
+  }
+
+  /** Closes the mailbox of a function that has returned without doing so. Unread values stop the run. */
+  private async endMailbox(): Promise<void> {
+    const { unread } = await this.request((journal) => journal.endMailbox());
+    if (unread === 0) return;
+    this.misuse(`the function has returned with unread values in its mailbox (${unread}): call closeMailbox before returning, and handle the values that it returns`);
+  }
+
   /** Calls send with the number of the call, unless an earlier run has sent all items of the spawn. */
   spawn(name: string, send: (call: number) => Promise<void>): Promise<void> {
     const call = this.enter('spawn', name);
@@ -278,8 +301,8 @@ export class StepRun {
     const key = { kind, name, number: this.uses.get(keyOf({ kind, name })) ?? 0 };
     if (key.number > 0 && !kind.endsWith('_wait')) this.misuse(`the name ${quoted} is used for more than one ${kind}; in a loop, add a number to it`);
     if (kind !== 'patch') this.uses.set(keyOf({ kind, name }), key.number + 1); // all calls for a patch share one entry
-    if (!isWait(key)) this.latestFailures = [];
-    else if (this.phase === 'settling') this.refuseUnawaited(key);
+    if (!isWait(key) || kind.startsWith('mailbox_')) this.latestFailures = []; // what it does or takes may depend on them
+    if (isWait(key) && this.phase === 'settling') this.refuseUnawaited(key);
     const call = this.calls.begin(key, (other) => this.misuse(`${describe(key)} cannot begin while ${describe(other.key)} is in progress, because `
       + 'a wait must be alone: finish one before the other begins, as in await step(...) and then await waitForSignal(...)'));
     // The callbacks of one promise run in the order in which they were added, so the calls take their numbers in that order.
@@ -388,5 +411,6 @@ function handBack(): Stop {
 }
 
 function describe({ kind, name }: EntryKey): string {
-  return `${kind === 'signal_wait' ? 'the wait for the signal' : kind === 'child_wait' ? 'the wait for the children of' : kind} ${JSON.stringify(name)}`;
+  const subjects: Record<string, string> = { signal_wait: 'the wait for the signal', child_wait: 'the wait for the children of', mailbox_wait: 'receive' };
+  return `${subjects[kind] ?? kind} ${JSON.stringify(name)}`;
 }

@@ -74,6 +74,13 @@ async def spell_in_steps(word: str) -> None:
         await regent.astep(letter, functools.partial(regent.emit, letter))
 
 
+@task
+@options(steps=True, mailbox=True)
+def chat(closes: bool) -> list[str]:
+    first = regent.receive("first", str)
+    return [first, *regent.close_mailbox(str)] if closes else [first]
+
+
 IS_DEPLOYED = False
 
 
