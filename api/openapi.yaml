@@ -2529,7 +2529,7 @@ components:
             - string
             - "null"
         limited:
-          description: Whether partitionConcurrency or partitionRate holds it back.
+          description: Whether partitionConcurrency, partitionRate or a hold on its key keeps it from starting.
           type: boolean
         offset:
           description: Null unless the message was found.
@@ -2650,6 +2650,9 @@ components:
           examples:
             - billing
           type: string
+        holds:
+          $ref: "#/components/schemas/Holds"
+          description: Absent unless the group has a hold, or has recently had one.
         maxConcurrency:
           description: Leases that the group may hold at once; null for no limit.
           examples:
@@ -2729,7 +2732,7 @@ components:
           $ref: "#/components/schemas/RateLimit"
           description: Limits the deliveries from each partition.
         paused:
-          description: Pops find nothing while the group is paused. Pushes and acks continue.
+          description: Pops find nothing while the group is paused. Pushes and acks continue. Resuming also lifts the group's holds.
           type:
             - boolean
             - "null"
@@ -2987,6 +2990,89 @@ components:
         - engine
         - version
       type: object
+    HeldPartition:
+      properties:
+        partition:
+          examples:
+            - customer-17
+          type: string
+        until:
+          format: date-time
+          type: string
+      required:
+        - partition
+        - until
+      type: object
+    HoldRequest:
+      properties:
+        consumerGroup:
+          description: Group that received the message.
+          examples:
+            - billing
+          maxLength: 255
+          type:
+            - string
+            - "null"
+        delayMs:
+          description: The time from now for which no such job starts.
+          examples:
+            - 60000
+          format: int64
+          maximum: 2147483647000
+          minimum: 0
+          type: integer
+        hold:
+          description: Either task, for all of the group's messages in the queue, or key, for those in the same partition.
+          examples:
+            - task
+          type: string
+        leaseId:
+          description: The value from the popped message.
+          type: string
+        partitionId:
+          description: The value from the popped message.
+          examples:
+            - 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+          type: string
+      required:
+        - partitionId
+        - leaseId
+        - hold
+        - delayMs
+      type: object
+    HoldResponse:
+      properties:
+        heldUntil:
+          description: It is later than requested if an earlier hold lasts longer.
+          format: date-time
+          type: string
+      required:
+        - heldUntil
+      type: object
+    Holds:
+      properties:
+        lastSetAt:
+          description: When a hold was last requested. If it changes, a worker releases the messages that it has not started.
+          format: date-time
+          type: string
+        partitionCount:
+          description: The partitions that have a hold of their own. At most 1000 are counted.
+          format: int64
+          type: integer
+        partitions:
+          description: The ten of them whose holds end last.
+          items:
+            $ref: "#/components/schemas/HeldPartition"
+          type: array
+        until:
+          description: The end of the hold on all partitions. Absent if there is none.
+          format: date-time
+          type: string
+      required:
+        - lastSetAt
+        - partitionCount
+        - partitions
+      type: object
     Identity:
       properties:
         accessLevels:
@@ -3059,7 +3145,7 @@ components:
             - string
             - "null"
         limited:
-          description: Whether partitionConcurrency or partitionRate holds it back.
+          description: Whether partitionConcurrency, partitionRate or a hold on its key keeps it from starting.
           type: boolean
         offset:
           description: Null unless the message was found.
@@ -3638,7 +3724,7 @@ components:
           description: The reference of the job that must finish first.
           type: string
         cause:
-          description: One of scheduled, paused, no_worker, no_key, backoff, behind, limit, delay, sleep, signal, children and ready, or for a canceling job running, children and hook. Later releases may add others.
+          description: One of scheduled, paused, no_worker, no_key, backoff, behind, hold, limit, delay, sleep, signal, children and ready, or for a canceling job running, children and hook. Later releases may add others.
           examples:
             - no_worker
           type: string
@@ -4569,7 +4655,7 @@ components:
             - string
             - "null"
         limited:
-          description: Whether partitionConcurrency or partitionRate holds it back.
+          description: Whether partitionConcurrency, partitionRate or a hold on its key keeps it from starting.
           type: boolean
         offset:
           description: Null unless the message was found.
@@ -11360,10 +11446,10 @@ components:
           format: int64
           type: integer
         reason:
-          description: The problem in words.
+          description: The problem or the hold in words.
           type: string
         state:
-          description: One of idle, active, limited and paused, or of the problems no_worker, failing, stuck, late and expiring. Later releases may add others.
+          description: One of idle, active, limited, held and paused, or of the problems no_worker, failing, stuck, late and expiring. Later releases may add others.
           examples:
             - failing
           type: string
@@ -19193,6 +19279,129 @@ paths:
       tags:
         - messages
       x-access-level: read-only
+  /api/v1/holds:
+    post:
+      description: For a consumer whose partner has asked it to slow down. A hold is extended and never shortened, and resuming the queue or the group lifts it. Returns 409 unless the lease is live, so send it before the ack.
+      operationId: hold-jobs
+      requestBody:
+        content:
+          application/json:
+            example:
+              partitionId: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+              leaseId: 01890a5d-ac96-7000-8000-7d9f3b1e4a52
+              consumerGroup: billing
+              hold: task
+              delayMs: 60000
+            schema:
+              $ref: "#/components/schemas/HoldRequest"
+        description: The lease and the hold.
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                heldUntil: "2026-07-30T09:00:00Z"
+              schema:
+                $ref: "#/components/schemas/HoldResponse"
+          description: The hold is in force.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "409":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-409"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Conflict
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Keep the jobs of a task or key from starting for a time
+      tags:
+        - jobs
+      x-access-level: read-write
   /api/v1/jobs:
     get:
       description: Finds the next timer with the id, or else the newest message within the deduplication window or among the 5000 segments of its partition before that.
@@ -28535,7 +28744,7 @@ paths:
       x-access-level: read-only
   /api/v1/resources/queues/{queue}/resume:
     post:
-      description: Groups that were paused separately stay paused.
+      description: Also lifts all holds. Groups that were paused separately stay paused.
       operationId: resume-queue
       parameters:
         - description: Name of the queue, percent-encoded.

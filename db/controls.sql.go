@@ -8,6 +8,7 @@ package db
 import (
 	"context"
 	"encoding/json"
+	"time"
 
 	"github.com/google/uuid"
 )
@@ -31,6 +32,40 @@ func (q *Queries) GetGroupControls(ctx context.Context, arg GetGroupControlsPara
 	var result []byte
 	err := row.Scan(&result)
 	return result, err
+}
+
+const holdJobs = `-- name: HoldJobs :one
+SELECT queen.hold_jobs_v1(
+    p_partition_id => $1::uuid,
+    p_lease_id => $2::text,
+    p_hold => $3::text,
+    p_delay_ms => $4::bigint,
+    p_group => $5::text,
+    p_tenant_id => $6::uuid)::timestamptz
+`
+
+type HoldJobsParams struct {
+	PartitionID   uuid.UUID
+	LeaseID       string
+	Hold          string
+	DelayMs       int64
+	ConsumerGroup *string
+	TenantID      *uuid.UUID
+}
+
+// HoldJobs keeps the jobs of a leased job's task or key from starting, and returns the end of the hold.
+func (q *Queries) HoldJobs(ctx context.Context, arg HoldJobsParams) (time.Time, error) {
+	row := q.db.QueryRow(ctx, holdJobs,
+		arg.PartitionID,
+		arg.LeaseID,
+		arg.Hold,
+		arg.DelayMs,
+		arg.ConsumerGroup,
+		arg.TenantID,
+	)
+	var column_1 time.Time
+	err := row.Scan(&column_1)
+	return column_1, err
 }
 
 const pauseQueue = `-- name: PauseQueue :one

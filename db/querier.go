@@ -271,6 +271,8 @@ type Querier interface {
 	// GetWorkload returns activity over a time range and the current backlog, by namespace, task or queue and for
 	// the whole tenant.
 	GetWorkload(ctx context.Context, arg GetWorkloadParams) ([]byte, error)
+	// HoldJobs keeps the jobs of a leased job's task or key from starting, and returns the end of the hold.
+	HoldJobs(ctx context.Context, arg HoldJobsParams) (time.Time, error)
 	// IndexTimesStep indexes the timestamps of new messages in topics.
 	IndexTimesStep(ctx context.Context, maxRows int32) (StepRow, error)
 	// KafkaAddToTransaction opens a transaction or adds partitions. It returns only refusals; Item -1 is the whole request.

@@ -91,7 +91,7 @@ var (
 		`\b(?:INTO|DELETE\s+FROM|TRUNCATE|UPDATE)\s+(?:ONLY\s+)?(?:queen\.)?log_(?:consumers|open_messages)\b(?:(?:\s+\w+){0,2}?\s+SET\s([^;]*))?`)
 	parentheses     = regexp.MustCompile(`\([^()]*\)`)
 	afterSetList    = regexp.MustCompile(`(?is)\b(?:FROM|WHERE|RETURNING)\b.*`)
-	limitAssignment = regexp.MustCompile(`^\s*(?:rate_tokens|rate_counted_at|counted_leases|token_position)\s*=`)
+	limitAssignment = regexp.MustCompile(`^\s*(?:rate_tokens|rate_counted_at|counted_leases|may_be_held|token_position)\s*=`)
 )
 
 // writesProgress reports whether SQL changes a cursor or an open message, apart from the state of the limits.

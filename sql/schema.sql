@@ -326,6 +326,29 @@ CREATE TABLE queen.group_totals (
     CONSTRAINT group_totals_pkey PRIMARY KEY (queue_id, consumer_group)
 ) WITH (fillfactor=50, vacuum_truncate=off);
 
+-- The groups that have a hold on all partitions or on some, or have recently had one.
+CREATE TABLE queen.held_groups (
+    queue_id uuid NOT NULL,
+    consumer_group text COLLATE "C" NOT NULL,
+    -- The end of the hold on all partitions; null if only single ones have been held.
+    held_until timestamp with time zone,
+    -- When a hold of either kind was last requested.
+    last_set_at timestamp with time zone NOT NULL,
+    CONSTRAINT held_groups_pkey PRIMARY KEY (queue_id, consumer_group),
+    CONSTRAINT held_groups_queue_id_fkey FOREIGN KEY (queue_id) REFERENCES queen.queues(id) ON DELETE CASCADE
+);
+
+-- The holds on single partitions, including those that have recently ended.
+CREATE TABLE queen.held_partitions (
+    queue_id uuid NOT NULL,
+    consumer_group text COLLATE "C" NOT NULL,
+    partition_id uuid NOT NULL,
+    held_until timestamp with time zone NOT NULL,
+    CONSTRAINT held_partitions_group_fkey FOREIGN KEY (queue_id, consumer_group) REFERENCES queen.held_groups(queue_id, consumer_group) ON DELETE CASCADE,
+    CONSTRAINT held_partitions_pkey PRIMARY KEY (partition_id, consumer_group)
+);
+CREATE INDEX held_partitions_held_until_idx ON queen.held_partitions USING btree (queue_id, consumer_group, held_until);
+
 -- The minutes of an hour in which a server had only empty and waiting pops on a queue.
 CREATE TABLE queen.idle_minutes (
     hour_at timestamp with time zone NOT NULL,
@@ -835,6 +858,8 @@ CREATE TABLE queen.log_consumers (
     stopping_lease_id text COLLATE "C",
     -- The leader epoch of the last Kafka commit, if it had one.
     kafka_leader_epoch integer,
+    -- True if the cursor has a row in held_partitions, and otherwise null. It spares the scans of other cursors a lookup.
+    may_be_held boolean,
     CONSTRAINT log_consumers_pkey PRIMARY KEY (partition_id, consumer_group)
 ) WITH (fillfactor=50, autovacuum_vacuum_scale_factor=0, autovacuum_vacuum_threshold=500, autovacuum_vacuum_cost_delay=0, vacuum_truncate=off);
 CREATE TRIGGER log_consumers_open_messages_delete AFTER DELETE ON queen.log_consumers FOR EACH ROW WHEN (old.next_due IS NOT NULL) EXECUTE FUNCTION queen._open_messages_delete();

@@ -25,11 +25,13 @@ type GroupControls struct {
 
 	PartitionConcurrency *int32     `json:"partitionConcurrency" required:"false" nullable:"true" doc:"Leases that one partition of an unordered queue may have at once; null for no limit." example:"2"`
 	PartitionRate        *RateLimit `json:"partitionRate" required:"false" doc:"The limit for each partition; null for none."`
+
+	Holds *Holds `json:"holds,omitempty" doc:"Absent unless the group has a hold, or has recently had one."`
 }
 
 // GroupControlsRequest changes the controls of a group. An absent member is kept, and null resets it.
 type GroupControlsRequest struct {
-	Paused         *bool      `json:"paused,omitempty" nullable:"true" doc:"Pops find nothing while the group is paused. Pushes and acks continue."`
+	Paused         *bool      `json:"paused,omitempty" nullable:"true" doc:"Pops find nothing while the group is paused. Pushes and acks continue. Resuming also lifts the group's holds."`
 	MaxConcurrency *int32     `json:"maxConcurrency,omitempty" nullable:"true" minimum:"1" maximum:"1000000" doc:"Leases that the group may hold at once." example:"4"`
 	RateLimit      *RateLimit `json:"rateLimit,omitempty" doc:"Limits deliveries, including repeated ones."`
 

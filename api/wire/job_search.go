@@ -97,7 +97,7 @@ type JobStateCount struct {
 
 // JobWait tells why a job does not run.
 type JobWait struct {
-	Cause     string     `json:"cause" doc:"One of scheduled, paused, no_worker, no_key, backoff, behind, limit, delay, sleep, signal, children and ready, or for a canceling job running, children and hook. Later releases may add others." example:"no_worker"`
+	Cause     string     `json:"cause" doc:"One of scheduled, paused, no_worker, no_key, backoff, behind, hold, limit, delay, sleep, signal, children and ready, or for a canceling job running, children and hook. Later releases may add others." example:"no_worker"`
 	Text      string     `json:"text" doc:"The reason in one sentence." example:"No worker has this task."`
 	Until     *time.Time `json:"until,omitempty" doc:"When this cause ends, if that is known."`
 	BlockedBy *string    `json:"blockedBy,omitempty" doc:"The reference of the job that must finish first."`

@@ -20,7 +20,7 @@ type Job struct {
 	LastError     *string         `json:"lastError" nullable:"true"`
 	Worker        *string         `json:"worker" nullable:"true" doc:"Name of the worker that has it or had it last."`
 	RunAt         *time.Time      `json:"runAt" nullable:"true" doc:"The time of its timer or of its next retry."`
-	Limited       bool            `json:"limited" doc:"Whether partitionConcurrency or partitionRate holds it back."`
+	Limited       bool            `json:"limited" doc:"Whether partitionConcurrency, partitionRate or a hold on its key keeps it from starting."`
 	DeadLetterID  *string         `json:"deadLetterId" nullable:"true"`
 	Output        json.RawMessage `json:"output,omitempty" doc:"The JSON value that its handler has stored. Absent if there is none or it has expired."`
 	StartedAt     *time.Time      `json:"startedAt,omitempty" doc:"When it was last delivered."`

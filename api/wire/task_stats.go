@@ -30,9 +30,9 @@ type TaskStats struct {
 
 // TaskHealth tells whether a task needs attention, as of the last statistics refresh.
 type TaskHealth struct {
-	State        string `json:"state" doc:"One of idle, active, limited and paused, or of the problems no_worker, failing, stuck, late and expiring. Later releases may add others." example:"failing"`
+	State        string `json:"state" doc:"One of idle, active, limited, held and paused, or of the problems no_worker, failing, stuck, late and expiring. Later releases may add others." example:"failing"`
 	AffectedJobs int64  `json:"affectedJobs" doc:"The jobs that the problem affects, or 0 if there is no problem."`
-	Reason       string `json:"reason,omitempty" doc:"The problem in words."`
+	Reason       string `json:"reason,omitempty" doc:"The problem or the hold in words."`
 	DelaySeconds int64  `json:"delaySeconds" doc:"The longest time for which a job has been due without starting."`
 }
 

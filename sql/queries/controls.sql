@@ -20,3 +20,13 @@ SELECT queen.pause_queue_v1(p_queue => @queue::text, p_tenant_id => sqlc.narg('t
 -- name: ResumeQueue :one
 -- ResumeQueue undoes PauseQueue.
 SELECT queen.resume_queue_v1(p_queue => @queue::text, p_tenant_id => sqlc.narg('tenant_id')::uuid)::json AS result;
+
+-- name: HoldJobs :one
+-- HoldJobs keeps the jobs of a leased job's task or key from starting, and returns the end of the hold.
+SELECT queen.hold_jobs_v1(
+    p_partition_id => @partition_id::uuid,
+    p_lease_id => @lease_id::text,
+    p_hold => @hold::text,
+    p_delay_ms => @delay_ms::bigint,
+    p_group => sqlc.narg('consumer_group')::text,
+    p_tenant_id => sqlc.narg('tenant_id')::uuid)::timestamptz;

@@ -75,7 +75,7 @@ func (h *controlHandler) register(api *router) {
 	}, h.pauseQueue(db.Querier.PauseQueue))
 	route(api, auth.Admin, huma.Operation{
 		OperationID: "resume-queue", Method: http.MethodPost, Path: queue + "/resume", Tags: queues, Errors: missing,
-		Summary: "Resume a paused queue", Description: "Groups that were paused separately stay paused.",
+		Summary: "Resume a paused queue", Description: "Also lifts all holds. Groups that were paused separately stay paused.",
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.QueuePause](api, "The queue is not paused.",
 			wire.QueuePause{Queue: "orders", PausedGroups: []string{}})},
 	}, h.pauseQueue(db.Querier.ResumeQueue))
@@ -90,6 +90,7 @@ func (h *controlHandler) register(api *router) {
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.DeadLetterMessageResponse](api, "It is a dead letter now.",
 			wire.DeadLetterMessageResponse{Queue: "orders", ConsumerGroup: "billing", Partition: "customer-17", Offset: 1090})},
 	}, h.deadLetter)
+	h.registerHolds(api)
 }
 
 func (h *controlHandler) get(ctx context.Context, in *GroupQueuePath) (*typedReply[wire.GroupControls], error) {

@@ -241,6 +241,7 @@ var routeBodies = map[string]string{
 	"spawn-jobs":         `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}","name":"a","queue":"{queue}","position":0,"jobs":[{"payload":1}]}`,
 	"await-entry":        `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}","kind":"signal_wait","name":"a"}`,
 	"reopen-entry":       `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}","kind":"signal_wait","name":"a"}`,
+	"hold-jobs":          `{"partitionId":"{partitionId}","leaseId":"{leaseId}","consumerGroup":"{group}","hold":"task","delayMs":60000}`,
 	"refuse-job":         `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}","error":"why","rolloutSeconds":600}`,
 	"list-cancellations": `{"consumerGroup":"{group}","ranges":[{"partitionId":"{partitionId}","firstOffset":0,"lastOffset":9}]}`,
 }
@@ -315,6 +316,8 @@ var functionArguments = map[string]string{
 	"check_unencrypted_v1.p_kind":     `'signal'`,
 	"log_export_v1.p_kind":            `'messages'`,
 	"check_unencrypted_v1.p_target":   `'{reference}'`,
+	"hold_jobs_v1.p_hold":             `'task'`,
+	"hold_jobs_v1.p_delay_ms":         `60000`,
 	"refuse_job_v1.p_error":           `'why'`,
 	"log_read_job_page_v1.p_runs":     `ARRAY[json_populate_record(NULL::queen._job_run, '{"queue":"{queue}","partition_id":"{partitionId}","consumer_group":"{group}","state":"dead_letter","offsets":"{[0,9)}"}')]`,
 	"p_filter":                        `'{"queue":"{queue}"}'`,

@@ -179,6 +179,7 @@ func deliveryTopic(name, queue string, setup ...string) historyTopic {
 		{"log_extend_leases_v1", `SELECT queen.log_extend_leases_v1(ARRAY[p.lease_id], p_consumer_group => 'g', p_alive => true)` + claimed},
 		{"log_list_canceled_v1", `SELECT queen.log_list_canceled_v1('g', ARRAY[p.partition_id], ARRAY[p.first_offset], ARRAY[p.last_offset])` + claimed},
 		{"log_withhold_jobs_v1", `SELECT queen.log_withhold_jobs_v1(ARRAY[p.partition_id], ARRAY[p.lease_id], ARRAY[p."offset"], '{-1}', 'g', NULL)` + popped},
+		{"hold_jobs_v1", `SELECT queen.hold_jobs_v1(p.partition_id, p.lease_id, 'key', 1000, 'g')` + popped},
 		{"refuse_job_v1", `SELECT queen.refuse_job_v1(p.partition_id, p."offset", p.lease_id, 'why', 600, 'g')` + popped},
 		{"set_progress_v1", `SELECT queen.set_progress_v1(p.partition_id, p."offset", p.lease_id, '1', 'g')` + popped},
 		{"set_output_v1", `SELECT queen.set_output_v1(p.partition_id, p."offset", p.lease_id, '1', 'g')` + popped},

@@ -43,7 +43,8 @@ var untouchedTables = []string{
 	"queen.sink_queues", "queen.sink_restores", "queen.system_state", "queen.tenant_role_names", "queen.tenant_roles",
 	"queen_streams.quota",
 	// These have a bounded number of rows for each queue, group or partition.
-	"queen.consumer_watermarks", "queen.counted_ranges", "queen.group_refunds", "queen.sink_losses", "queen.used_offsets",
+	"queen.consumer_watermarks", "queen.counted_ranges", "queen.group_refunds", "queen.held_groups", "queen.held_partitions",
+	"queen.sink_losses", "queen.used_offsets",
 }
 
 // With retention set, no table or index grows with the number of messages that have passed. The flag -v shows the sizes.

@@ -151,7 +151,7 @@ func isWaiting(j *sceneJob) bool {
 // notActions matches the public functions that are no actions on a queue: those that only read, those of producers and
 // workers, and those for stored keys, stream state, traces and API keys. It also matches the procedures that only repeat a listed step.
 var notActions = regexp.MustCompile(`^(get|list|check|verify|doctor|measure|` +
-	`push|enqueue|rerun_jobs|schedule|fire_schedule|ensure_job_queue|pop|ack|nack|refuse_job|set_output|set_progress|record_result|(begin|finish)_step|run_maintenance|(cancel|retry|redrive)_jobs|` +
+	`push|enqueue|rerun_jobs|schedule|fire_schedule|ensure_job_queue|pop|ack|nack|refuse_job|hold_jobs|set_output|set_progress|record_result|(begin|finish)_step|run_maintenance|(cancel|retry|redrive)_jobs|` +
 	`kv|put_stream_state|record_trace|create_api_key|revoke_api_key)_`)
 
 func TestPairsListEveryChange(t *testing.T) {

@@ -86,6 +86,11 @@ CREATE FUNCTION pg_temp.expire(p_jobs integer) RETURNS void LANGUAGE sql AS $$
         '{"partition": "late", "expiresAt": "2020-01-01T00:00:00Z"}')
 $$;
 CREATE FUNCTION pg_temp.pause() RETURNS void LANGUAGE sql AS $$ SELECT FROM queen.pause_queue_v1(pg_temp.q()) $$;
+-- Lets the next job set a hold of four hours, and completes it.
+CREATE FUNCTION pg_temp.hold(p_hold text) RETURNS void LANGUAGE sql AS $$
+    SELECT count(*) FROM queen.pop_v2(pg_temp.q(), 1) p, queen.hold_jobs_v1(p.partition_id, p.lease_id, p_hold, 14400000) h (until),
+        queen.ack_v1(p.partition_id, ARRAY[p.transaction_id], CASE WHEN h.until IS NOT NULL THEN p.lease_id END)
+$$;
 
 CREATE TEMP TABLE situation (name text, state text, affected integer, definition jsonb, steps text);
 INSERT INTO situation VALUES
@@ -111,6 +116,8 @@ INSERT INTO situation VALUES
     ('a few jobs expire', 'idle', 0, '{}', $$add(200); work(200, 'completed'); expire(9)$$),
     ('an outage that is over', 'idle', 0, '{}', $$add(20); work(20, 'failed'); wait('61 min'); work(20, 'completed')$$),
     ('a pause', 'paused', 0, '{}', $$add(20); work(1, 'completed'); pause(); wait('1 h'); stop()$$),
+    ('a hold', 'held', 0, '{}', $$add(20); hold('task'); wait('1 h')$$),
+    ('a hold on a key', 'limited', 0, '{}', $$add(20); hold('key'); wait('1 h')$$),
     ('a backlog under a rate limit', 'limited', 0, '{"rateLimit": {"messages": 2, "perSeconds": 3600}}',
         $$add(50); work(2, 'completed'); wait('1 h')$$),
     ('a long job at the limit', 'limited', 0, '{"maxConcurrency": 1}', $$add(5); work(1, 'run'); wait('30 min')$$),
@@ -181,6 +188,9 @@ BEGIN
         = ARRAY(SELECT affected FROM situation ORDER BY 1 DESC);
     v := queen.count_task_jobs_v1();
     ASSERT v @> '{"postponed": 31, "retrying": 333, "running": 10, "deadLetters": 30, "approximate": false}', v;
+
+    ASSERT (SELECT t #>> '{health,reason}' LIKE 'a job has put the task on hold until 2% UTC' FROM task WHERE t ->> 'queue' = 'a hold');
+    ASSERT (SELECT t #>> '{health,reason}' = '1 key is on hold' FROM task WHERE t ->> 'queue' = 'a hold on a key');
 
     -- A retrying job has its cause and its stack trace, and a postponed one says so.
     v := queen.list_task_errors_v1('all jobs wait for a retry');

@@ -6,7 +6,7 @@ SELECT
     NULL::text AS blocked_by
 WHERE false;
 COMMENT ON VIEW queen.job_wait_row IS
-'Why a job does not run. cause is scheduled, paused, no_worker, no_key, backoff, behind, limit, delay, sleep, signal, '
+'Why a job does not run. cause is scheduled, paused, no_worker, no_key, backoff, behind, hold, limit, delay, sleep, signal, '
 'children or ready, and explanation is a sentence. blocked_by is the reference of the job that must finish first.';
 
 -- Which jobs _select_jobs returns, and how many; see _parse_job_filter. NULL matches everything.

@@ -22,6 +22,7 @@ BEGIN
     UPDATE queen.queues q
     SET has_controls = q.paused_at IS NOT NULL OR EXISTS (SELECT FROM queen.group_controls c WHERE c.queue_id = q.id)
         OR EXISTS (SELECT FROM queen.group_resets r WHERE r.queue_id = q.id)
+        OR EXISTS (SELECT FROM queen.held_groups h WHERE h.queue_id = q.id)
     WHERE q.id = p_queue_id;
     PERFORM queen._record_queue_changes(ARRAY[p_queue_id]);
     PERFORM queen._touch_group(p_queue_id, g.consumer_group)
@@ -44,6 +45,7 @@ BEGIN
     IF FOUND THEN
         PERFORM queen._controls_changed(v_queue_id, NULL);
     END IF;
+    PERFORM queen._lift_holds(v_queue_id, p_group => NULL) WHERE NOT p_paused;
     v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN (
         SELECT json_build_object('queue', q.name, 'paused', p_paused, 'pausedAt', queen._utc_ms(q.paused_at),

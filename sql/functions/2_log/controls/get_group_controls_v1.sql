@@ -17,7 +17,7 @@ BEGIN
     RETURN queen._controls_document((queen._find_queue(p_queue, queen._tenant(p_tenant_id))).id, v_group);
 END $$;
 COMMENT ON FUNCTION queen.get_group_controls_v1(text, text, uuid) IS
-'Returns whether a consumer group or its queue is paused, and the group''s limits. A NULL p_group means the group of the '
+'Returns whether a consumer group or its queue is paused, and the group''s limits and holds. A NULL p_group means the group of the '
 'queue''s task, or else queue mode.';
 
 -- Builds the result of get_group_controls_v1.
@@ -38,7 +38,8 @@ BEGIN
                 THEN json_build_object('messages', c.rate_messages, 'perSeconds', c.rate_seconds) END,
             'partitionConcurrency', l.concurrency,
             'partitionRate', CASE WHEN l.rate_messages IS NOT NULL
-                THEN json_build_object('messages', l.rate_messages, 'perSeconds', l.rate_seconds) END)
+                THEN json_build_object('messages', l.rate_messages, 'perSeconds', l.rate_seconds) END,
+            'holds', queen._holds_document(q.id, p_group))
         FROM queen.queues q
         CROSS JOIN LATERAL queen._partition_controls(q.id, p_group) l
         LEFT JOIN queen.group_controls c ON c.queue_id = q.id AND c.consumer_group = p_group

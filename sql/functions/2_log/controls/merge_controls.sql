@@ -9,7 +9,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     PERFORM queen._check_members(p_changes, 'controls', '',
         '{paused,maxConcurrency,rateLimit,partitionConcurrency,partitionRate}',
-        '{queue,consumerGroup,subscribed,pausedAt,queuePaused}');
+        '{queue,consumerGroup,subscribed,pausedAt,queuePaused,holds}');
     IF jsonb_typeof(p_changes -> 'paused') NOT IN ('boolean', 'null') THEN
         PERFORM queen._raise('QN400', 'paused must be true, false or null', 'paused');
     ELSIF p_changes ? 'paused' THEN

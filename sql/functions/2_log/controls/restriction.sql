@@ -2,7 +2,8 @@
  * Returns paused or limited if the controls of a group are what holds it back, and otherwise NULL. A limit counts only
  * while it is reached, and for a minute after, so a limited group whose consumers have stopped still shows as lagging.
  * Pops take the lowest free slot, and therefore use the highest one only when all others are taken. Limits in each
- * partition count unless another partition has been waiting for that minute; a sample of the pending ones decides.
+ * partition count unless another partition has been waiting for that minute; a sample of the pending ones decides. A hold
+ * counts as a limit.
  *
  * Bounds:    with limits in each partition, the partitions above the group's watermark and the pending ones below it.
  */
@@ -15,7 +16,7 @@ DECLARE
 BEGIN
     IF r_controls.paused_at IS NOT NULL THEN
         RETURN 'paused';
-    ELSIF EXISTS (
+    ELSIF queen._group_held_until(p_queue_id, p_group) > v_since OR EXISTS (
         SELECT FROM queen.group_buckets b
         WHERE b.queue_id = p_queue_id AND b.consumer_group = p_group AND queen._tokens_at(r_controls, b, v_since) < 1
     ) OR EXISTS (
@@ -26,13 +27,14 @@ BEGIN
         SELECT count(*) FROM queen._slot_holders(p_queue_id, p_group) l WHERE l.expires_at > v_since
     ) THEN
         RETURN 'limited';
-    ELSIF EXISTS (SELECT FROM queen.partition_controls l WHERE l.queue_id = p_queue_id AND l.consumer_group = p_group) THEN
+    ELSIF EXISTS (SELECT FROM queen.partition_controls l WHERE l.queue_id = p_queue_id AND l.consumer_group = p_group)
+        OR queen._count_held_partitions(p_queue_id, p_group, v_since) > 0 THEN
         SELECT * INTO r_watermark FROM queen.consumer_watermarks w WHERE w.queue_id = p_queue_id AND w.consumer_group = p_group;
         RETURN (
             SELECT CASE WHEN bool_or(s.limited) AND bool_and(s.limited OR s.served) THEN 'limited' END
             FROM (
                 SELECT (queen._limited_until(p_queue_id, o.id, p_group, c.rate_tokens, c.rate_counted_at,
-                           c.counted_leases) > v_since) IS TRUE AS limited,
+                           c.counted_leases, c.may_be_held) > v_since) IS TRUE AS limited,
                        greatest(CASE WHEN c.worker_id IS NULL THEN c.retry_at ELSE c.lease_expires_at END,
                            coalesce(o.claimed_at, o.last_stamp)) > v_since AS served
                 FROM (

@@ -1,5 +1,5 @@
 /*
- * Ends the pause of a queue.
+ * Ends the pause of a queue, and lifts the holds of its groups.
  *
  * Locks:     the queue row FOR NO KEY UPDATE; waits up to 5 s.
  * Isolation: READ COMMITTED only.
@@ -14,4 +14,4 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
     SELECT queen._set_queue_paused(p_queue, queen._tenant(p_tenant_id), false)
 $$;
 COMMENT ON FUNCTION queen.resume_queue_v1(text, uuid) IS
-'Undoes pause_queue_v1. Groups that were paused separately stay paused, and are listed in pausedGroups.';
+'Undoes pause_queue_v1, and lifts all holds on the queue. Groups that were paused separately stay paused, and are listed in pausedGroups.';

@@ -23,6 +23,7 @@ DECLARE
 BEGIN
     PERFORM queen._check_name(v_group, 'consumerGroup');
     PERFORM queen._change_controls(v_queue_id, v_group, p_controls);
+    PERFORM queen._lift_holds(v_queue_id, v_group) WHERE p_controls -> 'paused' IN ('false', 'null');
     v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN queen.get_group_controls_v1(p_queue, v_group, p_tenant_id);
 END $$;
@@ -30,7 +31,7 @@ COMMENT ON FUNCTION queen.set_group_controls_v1(text, text, jsonb, uuid) IS
 'Pauses, resumes or limits a consumer group on a queue. A NULL p_group means that of its task, or else queue mode. '
 'p_controls has any of '
 'paused, maxConcurrency, partitionConcurrency, rateLimit and partitionRate. A rate looks like {"messages": 10, '
-'"perSeconds": 1}. Omitted members are kept, and null resets one.';
+'"perSeconds": 1}. Omitted members are kept, and null resets one. Resuming also lifts the group''s holds.';
 
 -- Merges p_controls into the controls of a group. The caller holds the queue row.
 CREATE OR REPLACE FUNCTION queen._change_controls(p_queue_id uuid, p_group text, p_controls jsonb) RETURNS void

@@ -16,7 +16,8 @@ $$;
 /*
  * Returns the seconds until the controls of a group allow a delivery: 0 if they do now, and infinity while it is
  * paused. It is NULL if that depends on other consumers, because they hold all slots. With p_lock, slots or a bucket
- * that an open transaction has locked count as held. Kafka members refuse pops until their sessions expire.
+ * that an open transaction has locked count as held. Kafka members refuse pops until their sessions expire, and
+ * a hold until it ends.
  */
 CREATE OR REPLACE FUNCTION queen._seconds_until_allowed(p_queue_id uuid, p_group text, p_leases boolean, p_lock boolean)
 RETURNS double precision
@@ -24,7 +25,8 @@ LANGUAGE plpgsql VOLATILE COST 1000 AS $$
 DECLARE
     r_controls queen.group_controls := (SELECT c FROM queen._controls(p_queue_id, p_group) c);
     v_tokens double precision := queen._tokens(r_controls);
-    v_held double precision := queen._kafka_hold_seconds(p_queue_id, p_group);
+    v_held double precision := greatest(queen._kafka_hold_seconds(p_queue_id, p_group),
+        date_part('epoch', queen._group_held_until(p_queue_id, p_group) - clock_timestamp()));
 BEGIN
     IF r_controls.paused_at IS NOT NULL THEN
         RETURN 'infinity';

@@ -68,7 +68,7 @@ END $$;
 
 /*
  * Returns when a cursor will be below its limits at the latest, or NULL. A lease usually ends sooner. A bucket from the
- * future does not block, so that a pop can correct it.
+ * future does not block, so that a pop can correct it. With p_may_be_held, a hold on the partition counts as a limit.
  *
  * Bounds:    one index lookup for each counted lease, if there are as many as the limit.
  */
@@ -78,7 +78,8 @@ CREATE OR REPLACE FUNCTION queen._limited_until(
     p_group text,
     p_tokens double precision,
     p_counted_at timestamptz,
-    p_leases text[]
+    p_leases text[],
+    p_may_be_held boolean DEFAULT false
 ) RETURNS timestamptz
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
@@ -90,6 +91,9 @@ BEGIN
         SELECT l.expires_at INTO v_until
         FROM unnest(p_leases) u (id) CROSS JOIN LATERAL queen._held_lease(u.id, p_partition_id, p_group) l
         ORDER BY 1 DESC OFFSET r_controls.concurrency - 1 LIMIT 1;
+    END IF;
+    IF p_may_be_held THEN
+        v_until := greatest(v_until, queen._partition_held_until(p_partition_id, p_group));
     END IF;
     p_tokens := queen._stored_tokens(r_controls, p_tokens, p_counted_at, statement_timestamp());
     -- The millisecond makes up for rounding, so that the token is there when a pop comes for it.

@@ -2,7 +2,7 @@
 -- cursors in vain. _deliver_within_limits then decides exactly.
 
 -- Adds the group's controls to a request, and lowers its limits to what they allow. max_messages is 0 if that is
--- nothing, or if the group has Kafka members.
+-- nothing, or if the group is on hold or has Kafka members.
 CREATE OR REPLACE FUNCTION queen._load_controls(r_pop queen._pop_request) RETURNS queen._pop_request
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -14,6 +14,7 @@ BEGIN
     END IF;
     r_pop.max_messages := CASE
         WHEN r_controls.paused_at IS NOT NULL
+            OR queen._group_held_until(r_pop.queue_id, r_pop.consumer_group) > clock_timestamp()
             OR queen._kafka_hold_seconds(r_pop.queue_id, r_pop.consumer_group) > 0 THEN 0
         ELSE floor(queen._tokens(r_controls)) END;
     IF r_controls.max_concurrency IS NOT NULL AND r_pop.max_messages IS DISTINCT FROM 0 THEN

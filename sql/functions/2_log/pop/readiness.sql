@@ -36,8 +36,9 @@ LANGUAGE sql STABLE AS $$
         SELECT x.committed, x.next_due, x.claimed_at, nullif(x.xmax, x.xmin) AS locker,
                x.worker_id IS NOT NULL OR x.counted_leases IS NOT NULL AS leased,
                greatest(CASE WHEN x.worker_id IS NULL THEN x.retry_at ELSE x.lease_expires_at END,
-                   CASE WHEN x.rate_tokens IS NOT NULL OR x.counted_leases IS NOT NULL THEN queen._limited_until(p.queue_id,
-                       x.partition_id, p_group, x.rate_tokens, x.rate_counted_at, x.counted_leases) END) AS blocked_until
+                   CASE WHEN x.rate_tokens IS NOT NULL OR x.counted_leases IS NOT NULL OR x.may_be_held
+                       THEN queen._limited_until(p.queue_id, x.partition_id, p_group, x.rate_tokens, x.rate_counted_at,
+                           x.counted_leases, x.may_be_held) END) AS blocked_until
         FROM queen.log_consumers x
         -- One lookup per partition, whatever the statistics say. It runs backward, as in _named_partition.
         WHERE x.partition_id = p.id AND x.consumer_group BETWEEN p_group AND p_group

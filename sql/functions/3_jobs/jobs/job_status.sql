@@ -81,7 +81,7 @@ BEGIN
     r.replaced_by := CASE WHEN v_shared AND r.state = 'running' THEN nullif(c.batch_end, p_offset) END;
     r.run_at := CASE WHEN r.state = 'retrying' AND c.retry_at > p_now THEN c.retry_at END;
     r.limited := r.state IN ('pending', 'retrying') AND r.run_at IS NULL AND (queen._limited_until(r_part.queue_id, r_part.id,
-        r.consumer_group, r_cursor.rate_tokens, r_cursor.rate_counted_at, r_cursor.counted_leases) > p_now) IS TRUE;
+        r.consumer_group, r_cursor.rate_tokens, r_cursor.rate_counted_at, r_cursor.counted_leases, r_cursor.may_be_held) > p_now) IS TRUE;
     RETURN r;
 END $$;
 

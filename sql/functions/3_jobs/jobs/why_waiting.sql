@@ -11,6 +11,7 @@ DECLARE
     v_now timestamptz := clock_timestamp();
     c queen.log_consumers := (SELECT x FROM queen.log_consumers x WHERE x.partition_id = j.partition_id AND x.consumer_group = v_group);
     v_is_suspect boolean := (SELECT x.handling = 'alone' AND x.handling_to = j."offset" FROM queen._cursor_at(c, j."offset") x);
+    r_hold queen.job_wait_row := queen._wait_for_hold(j, q.id, v_group, v_now);
     r_ahead queen.job_row_v2;
     r queen.job_wait_row;
 BEGIN
@@ -28,6 +29,8 @@ BEGIN
     ELSIF strpos(j.last_error, queen._withheld_error()) > 0 THEN
         RETURN queen._job_wait('no_key', 'A worker''s server could not decrypt it. It runs when it reaches a server that has its key in '
             'QUEEN_ENCRYPTION_KEY or REGENT_ENCRYPTION_KEYS.', j.run_at);
+    ELSIF r_hold.cause IS NOT NULL THEN
+        RETURN r_hold;
     ELSIF j.run_at IS NOT NULL AND v_is_suspect THEN
         RETURN queen._job_wait('behind', 'It was running during several crashes, and cannot run beside another job that was. '
             'It waits for that job or for another worker, and is tried again at %s.', j.run_at);

@@ -19,6 +19,8 @@ DECLARE
     v_deadlocked bigint;
     v_dead_hooks bigint;
     v_is_limited boolean;
+    v_held_until timestamptz;
+    v_held_keys text;
     r queen._health;
 BEGIN
     SELECT count(*) FILTER (WHERE k.name = ''), count(*) FILTER (WHERE k.name = 'on_cancel') INTO v_deadlocked, v_dead_hooks
@@ -28,8 +30,12 @@ BEGIN
         SELECT coalesce(sum(queen._failing_jobs(c.queue_id, f.subject_id, f.counts)), 0) INTO v_failing
         FROM queen._task_functions(c.queue_id, c.functions) f;
     END IF;
-    IF c.due_at <= p_at AND queen._has_controls(c.queue_id, c.consumer_group) THEN
-        v_is_limited := queen._restriction(c.queue_id, c.consumer_group) = 'limited';
+    IF queen._has_controls(c.queue_id, c.consumer_group) THEN
+        v_is_limited := CASE WHEN c.due_at <= p_at THEN queen._restriction(c.queue_id, c.consumer_group) = 'limited' END;
+        v_held_until := queen._group_held_until(c.queue_id, c.consumer_group);
+        SELECT CASE held.keys WHEN 1 THEN '1 key is' WHEN 1000 THEN 'at least 1,000 keys are' ELSE held.keys || ' keys are' END || ' on hold'
+        INTO v_held_keys
+        FROM queen._count_held_partitions(c.queue_id, c.consumer_group, clock_timestamp()) held (keys) WHERE held.keys > 0;
     END IF;
     SELECT s.state, s.affected,
         format(s.reason, to_char(s.affected, c_number) || CASE s.affected WHEN 1 THEN ' job is' ELSE ' jobs are' END)
@@ -48,9 +54,10 @@ BEGIN
                 || ' expired without a run',
             'retention has deleted ' || to_char(nullif(r_lost.deleted, 0), c_number) || ' unfinished job'
                 || CASE r_lost.deleted WHEN 1 THEN '' ELSE 's' END)),
-        (9, 'limited', v_is_limited, 0, NULL),
-        (10, 'active', v_unfinished > 0, 0, NULL),
-        (11, 'idle', true, 0, NULL)
+        (9, 'held', v_held_until > clock_timestamp(), 0, 'a job has put the task on hold until ' || queen._utc_seconds(v_held_until)),
+        (10, 'limited', v_is_limited, 0, v_held_keys),
+        (11, 'active', v_unfinished > 0, 0, v_held_keys),
+        (12, 'idle', true, 0, v_held_keys)
     ) s (precedence, state, applies, affected, reason)
     WHERE s.applies
     ORDER BY s.precedence

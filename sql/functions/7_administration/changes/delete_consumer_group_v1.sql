@@ -75,6 +75,7 @@ BEGIN
         SELECT m.id FROM unnest(v_queue_ids) u (id), LATERAL (
             SELECT x.id FROM queen.consumer_groups_metadata x WHERE x.queue_id = u.id AND x.consumer_group = p_group OFFSET 0
         ) m);
+    PERFORM queen._lift_holds(u.id, p_group) FROM unnest(v_queue_ids) u (id);
     IF v_delete_metadata THEN
         DELETE FROM queen.consumer_groups_metadata m WHERE m.id = ANY (v_subscription_ids);
         DELETE FROM queen.consumer_groups_metadata m

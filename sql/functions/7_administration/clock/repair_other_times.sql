@@ -50,6 +50,8 @@ BEGIN
     UPDATE queen.consumer_watermarks w SET last_empty_scan_at = date_trunc('second', p_now), last_empty_scan_id = DEFAULT
     WHERE w.last_empty_scan_at > p_now;
     PERFORM queen._repair_cursor_times(p_now);
+    -- The length of a hold is not stored. If it ends too early, the next job that is refused sets it again.
+    PERFORM queen._lift_holds(h.queue_id, h.consumer_group) FROM queen.held_groups h WHERE h.last_set_at > p_now;
     UPDATE queen.group_activity a
     SET last_active_at = p_now, leased_until = a.leased_until - (a.last_active_at - p_now), round_started_at = NULL,
         scan_held = NULL, scan_write_at = NULL, scan_stamp = NULL

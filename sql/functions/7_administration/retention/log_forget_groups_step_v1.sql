@@ -1,11 +1,11 @@
 /*
  * Deletes the group activity records of removed queues, and superseded records older than an hour. Also deletes the
  * expired former_subscriptions and deleted_groups, of which there are few, expired queue_definitions and
- * log_timer_outcomes, and the unused rows of workers, unique_keys, job_ids and kafka_producers.
+ * log_timer_outcomes, and the unused rows of workers, unique_keys, job_ids and kafka_producers, and ended holds.
  * _kafka_sweep removes expired Kafka members and empty Kafka groups, and _kafka_sweep_transactions ends transactions.
  * A step that has work for _forbid_concurrent_repack does nothing else, so that it releases that table at once.
  *
- * Locks:     rows of group_activity, SKIP LOCKED, and as the two sweeps; or as _forbid_concurrent_repack.
+ * Locks:     rows of group_activity, SKIP LOCKED, and as the two sweeps and _forget_holds; or as _forbid_concurrent_repack.
  * Isolation: READ COMMITTED only.
  * Bounds:    deletes p_max_rows rows (1 to 10000); two scans of the table, which has about one row per group and
  *            queue.
@@ -61,7 +61,8 @@ BEGIN
         FOR UPDATE SKIP LOCKED));
     r_out.done := greatest(queen._kafka_sweep_transactions(v_rows), queen._forget_producers(v_rows),
         queen._kafka_sweep(NULL, v_rows), queen._forget_definitions(v_rows), queen._forget_canceled_timers(v_rows),
-        queen._forget_workers(v_rows), queen._forget_unique_keys(v_rows), queen._forget_job_ids(v_rows), r_out.worked) < v_rows;
+        queen._forget_workers(v_rows), queen._forget_unique_keys(v_rows), queen._forget_job_ids(v_rows),
+        queen._forget_holds(v_rows), r_out.worked) < v_rows;
     RETURN NEXT r_out;
 END $$;
 COMMENT ON FUNCTION queen.log_forget_groups_step_v1(integer) IS

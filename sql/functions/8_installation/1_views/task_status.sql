@@ -4,7 +4,7 @@ COMMENT ON VIEW queen.task_status IS
 'One row for each task. The health and the counts from pending to completed are those of the statistics refresh at counted_at, '
 'and null before the first. Django tasks that share a queue have one row. This view may gain columns.';
 COMMENT ON COLUMN queen.task_status.task IS 'Name of the task.';
-COMMENT ON COLUMN queen.task_status.health IS 'paused, no_worker, failing, stuck, late, expiring, limited, active or idle.';
+COMMENT ON COLUMN queen.task_status.health IS 'paused, no_worker, failing, stuck, late, expiring, held, limited, active or idle.';
 COMMENT ON COLUMN queen.task_status.scheduled IS 'Delayed jobs that are not due yet.';
 COMMENT ON COLUMN queen.task_status.pending IS 'Jobs that wait to be started.';
 COMMENT ON COLUMN queen.task_status.running IS 'Jobs that a worker is running.';
