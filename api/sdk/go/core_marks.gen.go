@@ -89,6 +89,8 @@ var resultMarks = map[string]string{
 
 	"POST /api/v1/fetch": "entries",
 
+	"POST /api/v1/holds": "heldUntil",
+
 	"GET /api/v1/jobs": "reference queue partition transactionId partitionId offset consumerGroup attempts lastError worker runAt limited deadLetterId",
 
 	"POST /api/v1/jobs": "jobs",

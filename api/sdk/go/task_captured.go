@@ -62,7 +62,9 @@ func (c *Client) prepareCaptured(task any, logger *slog.Logger) (prepared []capt
 			defer w.stop()
 			defer w.cancel()
 			d := delivery{newLease([]rest.PoppedMessage{m}, &rest.PopResponse{}, time.Now()), 0, 1, int(m.DeliveryAttempt)}
-			switch err := w.handle(ctx, d); {
+			err := w.handle(ctx, d)
+			w.setHold(err, d)
+			switch {
 			case err == nil:
 				return nil, nil
 			case w.isCanceled(d): // which is no failure to report

@@ -78,6 +78,7 @@ func errorType(err error) string {
 // recordError returns the step's entry if it has ended, and otherwise stops the run.
 func (s *runningStep) recordError(ctx context.Context, err error) (entry rest.JournalEntry, _ error) {
 	r, w := s.run, s.run.worker
+	w.setHold(err, r.delivery) // now, because other steps may still run, and the handler may catch a final error
 	if stopped := r.stopReason(); errors.Is(stopped, ErrDead) {
 		return entry, stopped
 	}

@@ -68,7 +68,7 @@ func newWorker(ctx context.Context, c *Client, queue string, o Consumer) *worker
 	w := &worker{Consumer: o, client: c, queue: queue}
 	w.stopping, w.stop = context.WithCancel(ctx)
 	w.canceled, w.cancel = outlive(context.WithValue(w.stopping, workerKey{}, w), o.Grace)
-	w.controls, w.journalCalls = &controls{worker: w}, newJournalCalls(w)
+	w.controls, w.journalCalls = &controls{worker: w, ownHolds: ownHolds{}}, newJournalCalls(w)
 	w.fetcher, w.dispatcher, w.acker, w.renewer = newFetcher(w), newDispatcher(w), newAcker(w), &renewer{w}
 	return w
 }

@@ -31,6 +31,8 @@ type limits struct {
 
 	partitionConcurrency int32
 	partitionRate        rest.RateLimit
+
+	lastHoldMs int64 // changes with each hold, so that the leases from before it are released
 }
 
 // controls is what a worker knows of its group's controls.
@@ -41,6 +43,7 @@ type controls struct {
 	limits            limits
 	failed            bool      // the latest read has failed, so limits may be out of date
 	readAt, changedAt time.Time // when the latest read ended, and the latest that found other limits
+	ownHolds          ownHolds
 }
 
 // permit reports whether the call that begins with message i of a lease may start now.
@@ -48,13 +51,14 @@ type controls struct {
 // Under either rate limit, or if the read has failed, only the first call may be late. That lets a slow connection make
 // progress, and exceeds the limit by at most one call for each slot.
 func (c *controls) permit(l *lease, i int) bool {
-	if time.Since(l.granted) < holdTime {
-		return true
+	isLate := time.Since(l.granted) >= holdTime
+	if isLate {
+		c.refresh(holdTime)
 	}
-	c.refresh(holdTime)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.limits.paused || !l.granted.After(c.changedAt) || i > 0 && (c.failed || c.limits.rate.Messages != 0 || c.limits.partitionRate.Messages != 0) {
+	onlyFirst := c.failed || c.limits.rate.Messages != 0 || c.limits.partitionRate.Messages != 0
+	if c.ownHolds.forbid(l) || isLate && (c.limits.paused || !l.granted.After(c.changedAt) || i > 0 && onlyFirst) {
 		l.call = callRefused
 	}
 	return l.call != callRefused
@@ -86,7 +90,10 @@ func (c *controls) refresh(maxAge time.Duration) bool {
 	read, err := receive[rest.GroupControls](c.client.GetGroupControls(ctx, cmp.Or(c.Group, queueMode), c.queue))
 	found := limits{
 		read.Paused || read.QueuePaused, orZero(read.MaxConcurrency), orZero(read.RateLimit),
-		orZero(read.PartitionConcurrency), orZero(read.PartitionRate),
+		orZero(read.PartitionConcurrency), orZero(read.PartitionRate), 0,
+	}
+	if read.Holds != nil {
+		found.lastHoldMs = read.Holds.LastSetAt.UnixMilli()
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()

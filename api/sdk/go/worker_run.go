@@ -165,6 +165,7 @@ func (w *worker) setCall(l *lease, to callState) {
 // failureAcks returns the acks that end a lease after a call has failed.
 func (w *worker) failureAcks(err error, d delivery) []rest.AckItem {
 	l := d.lease
+	w.setHold(err, d)
 	w.mu.Lock()
 	ack := l.canceledAck(d.from, d.to)
 	w.mu.Unlock()

@@ -69,7 +69,7 @@ type RunOptions struct {
 // error of a handler ends the test.
 //
 // Jobs run one at a time, by priority and then in order, except that a handler which waits for a job runs it. A postponed
-// job is left for a later call. Limits and Cron do not apply.
+// job is left for a later call. Limits and Cron do not apply. A hold does, until it ends or a later call has Scheduled.
 //
 // A job with steps replays from memory. Its children run too, even if their task is not given, and it continues when its wait
 // has ended. The transactions of its steps use the database that they are given, and are recorded after they commit.

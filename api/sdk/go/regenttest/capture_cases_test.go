@@ -75,6 +75,10 @@ func (c *captureCase) handle(_ context.Context, m regent.Message[string]) (strin
 	switch {
 	case strings.Contains(m.Value, "fail"):
 		return "", errors.New(m.Value)
+	case strings.Contains(m.Value, "hold-task"):
+		return "", regent.Postpone(time.Hour, regent.HoldTask)
+	case strings.Contains(m.Value, "hold-key"):
+		return "", regent.RetryAfter(time.Hour, nil, regent.HoldKey)
 	case strings.Contains(m.Value, "postpone"):
 		return "", regent.Postpone(time.Hour)
 	}

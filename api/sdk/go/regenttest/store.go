@@ -35,6 +35,7 @@ type store struct {
 	requests     int
 	// childTasks has the regent.AnyTask of each name that has been spawned.
 	childTasks map[string]any
+	holds      map[heldJobs]time.Time // the end of each
 }
 
 // A name is the ID or the debounce key by which an enqueue refers to earlier jobs.
@@ -68,6 +69,8 @@ type job struct {
 	// interrupt is nil unless its handler is running.
 	interrupt  context.CancelCauseFunc
 	wasStarted bool
+	// partitionID is that of its latest delivery. No other job has it.
+	partitionID uuid.UUID
 	// retryLimit is that of the task which has made its latest attempt.
 	retryLimit int32
 	parent     *job
@@ -86,7 +89,8 @@ type job struct {
 }
 
 func newStore() *store {
-	return &store{byName: map[name][]*job{}, byKey: map[[2]string]*job{}, predecessors: map[[2]string]*job{}, childTasks: map[string]any{}}
+	return &store{byName: map[name][]*job{}, byKey: map[[2]string]*job{}, predecessors: map[[2]string]*job{}, childTasks: map[string]any{},
+		holds: map[heldJobs]time.Time{}}
 }
 
 // Connect implements capture.Store.

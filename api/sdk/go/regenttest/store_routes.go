@@ -64,6 +64,9 @@ func (s *store) respond(r *http.Request) (status int, body any) {
 	if action, found := strings.CutPrefix(path, "journal/"); found {
 		return s.answerJournal(action, r)
 	}
+	if path == "holds" {
+		return s.answerHold(r)
+	}
 	if path == "outputs" || path == "progress" {
 		return s.setValue(r)
 	}

@@ -80,6 +80,9 @@ func (r *run) addChildTasks() {
 
 func (r *run) all(ctx context.Context) error {
 	ctx = context.WithValue(ctx, runKey{}, r)
+	if r.Scheduled {
+		r.liftHolds()
+	}
 	for rounds := 0; rounds < maxRounds; {
 		jobs, enqueues := r.nextRound(), r.enqueues()
 		if len(jobs) == 0 {
@@ -165,7 +168,7 @@ func (r *run) skipAhead(later []*job) []*job {
 
 // mayStart reports whether this run can make an attempt at a job. The mutex must be held.
 func (r *run) mayStart(j *job) bool {
-	if _, known := r.tasks[j.Task]; !known || r.postponed[j] {
+	if _, known := r.tasks[j.Task]; !known || r.postponed[j] || r.isOnHold(j) {
 		return false
 	}
 	if j.awaiting != nil && j.isWaiting() && !j.isSuspended() {
@@ -262,12 +265,12 @@ func (r *run) start(j *job, cancel context.CancelCauseFunc) (task capture.Task, 
 		})
 	}
 	j.attempts, j.retryLimit = j.attempts+1, *cmp.Or(task.Definition.RetryLimit, new(int32(defaultRetryLimit)))
-	j.wasStarted = true
+	j.wasStarted, j.partitionID = true, uuid.New()
 	r.applyDefinition(j)
 	j.interrupt, j.status.State, j.status.RunAt, j.status.StartedAt, j.status.Attempts = cancel, rest.JobRunning, nil, new(time.Now()), new(j.attempts)
 	m = rest.PoppedMessage{
 		ID: uuid.New(), TransactionID: j.status.TransactionID, Data: j.Payload, CreatedAt: j.due, Offset: new(j.offset),
-		Partition: j.status.Partition, PartitionID: uuid.New(), ConsumerGroup: queueMode, LeaseID: capture.LeaseID, DeliveryAttempt: int64(j.attempts),
+		Partition: j.status.Partition, PartitionID: j.partitionID, ConsumerGroup: queueMode, LeaseID: capture.LeaseID, DeliveryAttempt: int64(j.attempts),
 		LastAttempt: new(j.isLastAttempt()), HasJournal: new(j.hasEntries()),
 	}
 	if j.options.Headers != nil {

@@ -2527,7 +2527,7 @@ type FoundJob struct {
 	IsEncrypted bool    `json:"isEncrypted"`
 	LastError   *string `json:"lastError"`
 
-	// Limited Whether partitionConcurrency or partitionRate holds it back.
+	// Limited Whether partitionConcurrency, partitionRate or a hold on its key keeps it from starting.
 	Limited bool `json:"limited"`
 
 	// Offset Null unless the message was found.
@@ -2600,6 +2600,7 @@ type FoundJob struct {
 type GroupControls struct {
 	// ConsumerGroup Example: billing
 	ConsumerGroup string `json:"consumerGroup"`
+	Holds         *Holds `json:"holds,omitempty"`
 
 	// MaxConcurrency Leases that the group may hold at once; null for no limit.
 	//
@@ -2642,7 +2643,7 @@ type GroupControlsRequest struct {
 	PartitionConcurrency *int32     `json:"partitionConcurrency,omitempty"`
 	PartitionRate        *RateLimit `json:"partitionRate,omitempty"`
 
-	// Paused Pops find nothing while the group is paused. Pushes and acks continue.
+	// Paused Pops find nothing while the group is paused. Pushes and acks continue. Resuming also lifts the group's holds.
 	Paused    *bool      `json:"paused,omitempty"`
 	RateLimit *RateLimit `json:"rateLimit,omitempty"`
 }
@@ -2814,6 +2815,60 @@ type HealthDatabase string
 // HealthStatus Example: healthy
 type HealthStatus string
 
+// HeldPartition defines model for HeldPartition.
+type HeldPartition struct {
+	// Partition Example: customer-17
+	Partition string    `json:"partition"`
+	Until     time.Time `json:"until"`
+}
+
+// HoldRequest defines model for HoldRequest.
+type HoldRequest struct {
+	// ConsumerGroup Group that received the message.
+	//
+	// Example: billing
+	ConsumerGroup *string `json:"consumerGroup,omitempty"`
+
+	// DelayMs The time from now for which no such job starts.
+	//
+	// Example: 60000
+	DelayMs int64 `json:"delayMs"`
+
+	// Hold Either task, for all of the group's messages in the queue, or key, for those in the same partition.
+	//
+	// Example: task
+	Hold string `json:"hold"`
+
+	// LeaseID The value from the popped message.
+	LeaseID string `json:"leaseId"`
+
+	// PartitionID The value from the popped message.
+	//
+	// Example: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+	PartitionID string `json:"partitionId"`
+}
+
+// HoldResponse defines model for HoldResponse.
+type HoldResponse struct {
+	// HeldUntil It is later than requested if an earlier hold lasts longer.
+	HeldUntil time.Time `json:"heldUntil"`
+}
+
+// Holds defines model for Holds.
+type Holds struct {
+	// LastSetAt When a hold was last requested. If it changes, a worker releases the messages that it has not started.
+	LastSetAt time.Time `json:"lastSetAt"`
+
+	// PartitionCount The partitions that have a hold of their own. At most 1000 are counted.
+	PartitionCount int64 `json:"partitionCount"`
+
+	// Partitions The ten of them whose holds end last.
+	Partitions []HeldPartition `json:"partitions"`
+
+	// Until The end of the hold on all partitions. Absent if there is none.
+	Until *time.Time `json:"until,omitempty"`
+}
+
 // Identity defines model for Identity.
 type Identity struct {
 	// AccessLevels The access levels of the routes that these roles may call.
@@ -2855,7 +2910,7 @@ type Job struct {
 	FinishedAt *time.Time `json:"finishedAt,omitempty"`
 	LastError  *string    `json:"lastError"`
 
-	// Limited Whether partitionConcurrency or partitionRate holds it back.
+	// Limited Whether partitionConcurrency, partitionRate or a hold on its key keeps it from starting.
 	Limited bool `json:"limited"`
 
 	// Offset Null unless the message was found.
@@ -3313,7 +3368,7 @@ type JobWait struct {
 	// BlockedBy The reference of the job that must finish first.
 	BlockedBy *string `json:"blockedBy,omitempty"`
 
-	// Cause One of scheduled, paused, no_worker, no_key, backoff, behind, limit, delay, sleep, signal, children and ready, or for a canceling job running, children and hook. Later releases may add others.
+	// Cause One of scheduled, paused, no_worker, no_key, backoff, behind, hold, limit, delay, sleep, signal, children and ready, or for a canceling job running, children and hook. Later releases may add others.
 	//
 	// Example: no_worker
 	Cause string `json:"cause"`
@@ -3921,7 +3976,7 @@ type ListedJob struct {
 	FinishedAt *time.Time `json:"finishedAt,omitempty"`
 	LastError  *string    `json:"lastError"`
 
-	// Limited Whether partitionConcurrency or partitionRate holds it back.
+	// Limited Whether partitionConcurrency, partitionRate or a hold on its key keeps it from starting.
 	Limited bool `json:"limited"`
 
 	// Offset Null unless the message was found.
@@ -8046,10 +8101,10 @@ type TaskHealth struct {
 	// DelaySeconds The longest time for which a job has been due without starting.
 	DelaySeconds int64 `json:"delaySeconds"`
 
-	// Reason The problem in words.
+	// Reason The problem or the hold in words.
 	Reason *string `json:"reason,omitempty"`
 
-	// State One of idle, active, limited and paused, or of the problems no_worker, failing, stuck, late and expiring. Later releases may add others.
+	// State One of idle, active, limited, held and paused, or of the problems no_worker, failing, stuck, late and expiring. Later releases may add others.
 	//
 	// Example: failing
 	State string `json:"state"`
@@ -10353,6 +10408,9 @@ type EnqueueTaskJobsJSONRequestBody = EnqueueRequest
 // FetchJSONRequestBody defines body for Fetch for application/json ContentType.
 type FetchJSONRequestBody = FetchRequest
 
+// HoldJobsJSONRequestBody defines body for HoldJobs for application/json ContentType.
+type HoldJobsJSONRequestBody = HoldRequest
+
 // EnqueueJobsJSONRequestBody defines body for EnqueueJobs for application/json ContentType.
 type EnqueueJobsJSONRequestBody = EnqueueRequest
 
@@ -11335,6 +11393,24 @@ type ClientInterface interface {
 	// Corresponds with POST /api/v1/fetch (the `Fetch` operationId).
 	Fetch(ctx context.Context, body FetchJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
+	// HoldJobsWithBody Keep the jobs of a task or key from starting for a time
+	//
+	// For a consumer whose partner has asked it to slow down. A hold is extended and never shortened, and resuming the queue or the group lifts it. Returns 409 unless the lease is live, so send it before the ack.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /api/v1/holds (the `HoldJobs` operationId).
+	HoldJobsWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// HoldJobs Keep the jobs of a task or key from starting for a time
+	//
+	// For a consumer whose partner has asked it to slow down. A hold is extended and never shortened, and resuming the queue or the group lifts it. Returns 409 unless the lease is live, so send it before the ack.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /api/v1/holds (the `HoldJobs` operationId).
+	HoldJobs(ctx context.Context, body HoldJobsJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
 	// FindJob Get the status of a job by its id
 	//
 	// Finds the next timer with the id, or else the newest message within the deduplication window or among the 5000 segments of its partition before that.
@@ -12158,7 +12234,7 @@ type ClientInterface interface {
 
 	// ResumeQueue Resume a paused queue
 	//
-	// Groups that were paused separately stay paused.
+	// Also lifts all holds. Groups that were paused separately stay paused.
 	//
 	// Corresponds with POST /api/v1/resources/queues/{queue}/resume (the `ResumeQueue` operationId).
 	ResumeQueue(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*http.Response, error)
@@ -13787,6 +13863,44 @@ func (c *Client) FetchWithBody(ctx context.Context, contentType string, body io.
 // Corresponds with POST /api/v1/fetch (the `Fetch` operationId).
 func (c *Client) Fetch(ctx context.Context, body FetchJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
 	req, err := NewFetchRequest(c.Server, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// HoldJobsWithBody Keep the jobs of a task or key from starting for a time
+//
+// For a consumer whose partner has asked it to slow down. A hold is extended and never shortened, and resuming the queue or the group lifts it. Returns 409 unless the lease is live, so send it before the ack.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /api/v1/holds (the `HoldJobs` operationId).
+func (c *Client) HoldJobsWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewHoldJobsRequestWithBody(c.Server, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// HoldJobs Keep the jobs of a task or key from starting for a time
+//
+// For a consumer whose partner has asked it to slow down. A hold is extended and never shortened, and resuming the queue or the group lifts it. Returns 409 unless the lease is live, so send it before the ack.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /api/v1/holds (the `HoldJobs` operationId).
+func (c *Client) HoldJobs(ctx context.Context, body HoldJobsJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewHoldJobsRequest(c.Server, body)
 	if err != nil {
 		return nil, err
 	}
@@ -15610,7 +15724,7 @@ func (c *Client) ListPins(ctx context.Context, queue string, params *ListPinsPar
 
 // ResumeQueue Resume a paused queue
 //
-// Groups that were paused separately stay paused.
+// Also lifts all holds. Groups that were paused separately stay paused.
 //
 // Corresponds with POST /api/v1/resources/queues/{queue}/resume (the `ResumeQueue` operationId).
 func (c *Client) ResumeQueue(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -19847,6 +19961,46 @@ func NewFetchRequestWithBody(server string, contentType string, body io.Reader) 
 	}
 
 	operationPath := "/api/v1/fetch"
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
+// NewHoldJobsRequest calls the generic HoldJobs builder with application/json body
+func NewHoldJobsRequest(server string, body HoldJobsJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := runtime.JSONMarshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewHoldJobsRequestWithBody(server, "application/json", bodyReader)
+}
+
+// NewHoldJobsRequestWithBody constructs an http.Request for the HoldJobs method, with any body, and a specified content type
+func NewHoldJobsRequestWithBody(server string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := "/api/v1/holds"
 	if operationPath[0] == '/' {
 		operationPath = "." + operationPath
 	}
@@ -28210,6 +28364,24 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with POST /api/v1/fetch (the `Fetch` operationId).
 	FetchWithResponse(ctx context.Context, body FetchJSONRequestBody, reqEditors ...RequestEditorFn) (*FetchReply, error)
 
+	// HoldJobsWithBodyWithResponse Keep the jobs of a task or key from starting for a time
+	//
+	// For a consumer whose partner has asked it to slow down. A hold is extended and never shortened, and resuming the queue or the group lifts it. Returns 409 unless the lease is live, so send it before the ack.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/holds (the `HoldJobs` operationId).
+	HoldJobsWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*HoldJobsReply, error)
+
+	// HoldJobsWithResponse Keep the jobs of a task or key from starting for a time
+	//
+	// For a consumer whose partner has asked it to slow down. A hold is extended and never shortened, and resuming the queue or the group lifts it. Returns 409 unless the lease is live, so send it before the ack.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/holds (the `HoldJobs` operationId).
+	HoldJobsWithResponse(ctx context.Context, body HoldJobsJSONRequestBody, reqEditors ...RequestEditorFn) (*HoldJobsReply, error)
+
 	// FindJobWithResponse Get the status of a job by its id
 	//
 	// Finds the next timer with the id, or else the newest message within the deduplication window or among the 5000 segments of its partition before that.
@@ -29103,7 +29275,7 @@ type ClientWithResponsesInterface interface {
 
 	// ResumeQueueWithResponse Resume a paused queue
 	//
-	// Groups that were paused separately stay paused.
+	// Also lifts all holds. Groups that were paused separately stay paused.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -34312,6 +34484,124 @@ func (r FetchReply) StatusCode() int {
 
 // ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
 func (r FetchReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// HoldJobsReply429Headers the declared response headers of an HTTP 429 response for HoldJobs
+type HoldJobsReply429Headers struct {
+	RetryAfter *int
+}
+
+// HoldJobsReply503Headers the declared response headers of an HTTP 503 response for HoldJobs
+type HoldJobsReply503Headers struct {
+	RetryAfter *int
+}
+
+type HoldJobsReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *HoldResponse
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON409 the response for an HTTP 409 `application/json` response
+	JSON409 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *HoldJobsReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *HoldJobsReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r HoldJobsReply) GetJSON200() *HoldResponse {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r HoldJobsReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r HoldJobsReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r HoldJobsReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r HoldJobsReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON409 returns the response for an HTTP 409 `application/json` response
+func (r HoldJobsReply) GetJSON409() *Error {
+	return r.JSON409
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r HoldJobsReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r HoldJobsReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r HoldJobsReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r HoldJobsReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r HoldJobsReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r HoldJobsReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r HoldJobsReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r HoldJobsReply) ContentType() string {
 	if r.HTTPResponse != nil {
 		return r.HTTPResponse.Header.Get("Content-Type")
 	}
@@ -48957,6 +49247,36 @@ func (c *ClientWithResponses) FetchWithResponse(ctx context.Context, body FetchJ
 	return ParseFetchReply(rsp)
 }
 
+// HoldJobsWithBodyWithResponse Keep the jobs of a task or key from starting for a time
+//
+// For a consumer whose partner has asked it to slow down. A hold is extended and never shortened, and resuming the queue or the group lifts it. Returns 409 unless the lease is live, so send it before the ack.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/holds (the `HoldJobs` operationId).
+func (c *ClientWithResponses) HoldJobsWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*HoldJobsReply, error) {
+	rsp, err := c.HoldJobsWithBody(ctx, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseHoldJobsReply(rsp)
+}
+
+// HoldJobsWithResponse Keep the jobs of a task or key from starting for a time
+//
+// For a consumer whose partner has asked it to slow down. A hold is extended and never shortened, and resuming the queue or the group lifts it. Returns 409 unless the lease is live, so send it before the ack.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/holds (the `HoldJobs` operationId).
+func (c *ClientWithResponses) HoldJobsWithResponse(ctx context.Context, body HoldJobsJSONRequestBody, reqEditors ...RequestEditorFn) (*HoldJobsReply, error) {
+	rsp, err := c.HoldJobs(ctx, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseHoldJobsReply(rsp)
+}
+
 // FindJobWithResponse Get the status of a job by its id
 //
 // Finds the next timer with the id, or else the newest message within the deduplication window or among the 5000 segments of its partition before that.
@@ -50444,7 +50764,7 @@ func (c *ClientWithResponses) ListPinsWithResponse(ctx context.Context, queue st
 
 // ResumeQueueWithResponse Resume a paused queue
 //
-// Groups that were paused separately stay paused.
+// Also lifts all holds. Groups that were paused separately stay paused.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -55855,6 +56175,118 @@ func ParseFetchReply(rsp *http.Response) (*FetchReply, error) {
 		response.Headers429 = &headers
 	case rsp.StatusCode == 503:
 		var headers FetchReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseHoldJobsReply parses an HTTP response from a HoldJobsWithResponse call
+func ParseHoldJobsReply(rsp *http.Response) (*HoldJobsReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &HoldJobsReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest HoldResponse
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 409:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON409 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers HoldJobsReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers HoldJobsReply503Headers
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {

@@ -10,7 +10,7 @@ from typing import Any
 from patience import eventually
 from test_tasks import URL, Case
 
-from regent import JobHandle, Postpone, Regent
+from regent import JobHandle, Postpone, Regent, RetryAfter
 from regent.testing import CapturedJobs, capture
 
 CASES = json.loads((Path(__file__).parents[2] / "internal/integration/testdata/capture.json").read_text())["cases"]
@@ -43,6 +43,8 @@ class Cases(Case):
         while self.during:
             self.apply(self.during.pop(0))
         self.calls.append(text)  # not reached if a step fails
+        if "hold-" in text:
+            raise Postpone(3600, hold="task") if "hold-task" in text else RetryAfter(3600, hold="key")
         if "fail" in text or "postpone" in text:
             raise OSError(text) if "fail" in text else Postpone(3600)
         return text

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { JobCanceled, Postpone, Regent, WaitTimeout, type Delivered, type Failure, type TaskHandler, type TaskJob, type TaskMessage, type TransactionHandle } from 'regent-client';
+import { JobCanceled, Postpone, Regent, RetryAfter, WaitTimeout, type Delivered, type Failure, type TaskHandler, type TaskJob, type TaskMessage, type TransactionHandle } from 'regent-client';
 import { capture, message } from 'regent-client/testing';
 import { z } from 'zod';
 
@@ -182,7 +182,7 @@ for (const { name, task: options, steps } of (JSON.parse(shared) as { cases: { n
     const jobs: TaskJob<string>[] = [];
     const calls: string[] = [];
     const during: Step[] = [];
-    const failure = new Error('it fails');
+    let failure = new Error('it fails');
     const keyOf = (option: string) => (options.includes(option) ? (text: string) => text[0] : undefined);
     const after = (seconds?: number) => (seconds ? new Date(Date.now() + 1000 * seconds) : undefined);
     const settings = { retryLimit: 0, unique: options.includes('unique'), orderBy: keyOf('orderBy'), oneRunPer: keyOf('oneRunPer') };
@@ -190,6 +190,8 @@ for (const { name, task: options, steps } of (JSON.parse(shared) as { cases: { n
       for (const step of during.splice(0)) await apply(step);
       calls.push(text);
       if (text.includes('fail')) throw failure;
+      if (text.includes('hold-task')) throw new Postpone(3_600_000, { hold: 'task' });
+      if (text.includes('hold-key')) throw (failure = new RetryAfter(3_600_000, 'busy', { hold: 'key' }));
       if (text.includes('postpone')) throw new Postpone(3_600_000);
       return text;
     });

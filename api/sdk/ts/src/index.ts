@@ -21,7 +21,7 @@ export { EnqueueFailed, type EnqueueManyOptions, type PreparedJob, type PrepareO
 export { check, DeadLetter, LeaseLost, RegentError, RolledBack } from './core/errors.js';
 export { jobReference, type CancelOptions, type JobOptions, type WithReference } from './operations/jobs.js';
 export type { Delivery, HandlerMiddleware, Outgoing, PushMiddleware } from './core/middleware.js';
-export { HandlerTimeout, JobCanceled, Postpone, RetryAfter } from './core/outcome.js';
+export { HandlerTimeout, JobCanceled, Postpone, RetryAfter, type HoldOptions } from './core/outcome.js';
 export type { OutputOptions } from './operations/output.js';
 export type { Cycle, CycleHandler } from './stream-run.js';
 export type { Group, Queue, RedriveOptions } from './operations/queue.js';

@@ -6,6 +6,7 @@ import math
 import time
 from collections.abc import Iterator
 from datetime import timedelta
+from typing import Literal
 
 MAX_DELAY_MS = 2**31 - 1
 
@@ -13,8 +14,18 @@ MAX_DELAY_MS = 2**31 - 1
 class Delayed(Exception):
     """A request to redeliver a message after delay seconds."""
 
-    def __init__(self, delay: float | timedelta, text: str = ""):
+    hold: Literal["task", "key"] | None = None
+    """Keeps all jobs of the task, or those with this job's partition key, from starting on any worker during the delay.
+
+    Running jobs finish, and waiting ones use no attempt. A hold is extended and never shortened. Resuming the task
+    lifts it.
+    """
+
+    def __init__(self, delay: float | timedelta, text: str = "", *, hold: Literal["task", "key"] | None = None):
+        if hold not in ("task", "key", None):
+            raise ValueError(f'hold must be "task", "key" or None, not {hold!r}')
         super().__init__(delay, text)
+        self.hold = hold
         self.delay, self._text = delay.total_seconds() if isinstance(delay, timedelta) else float(delay), text
 
     def __str__(self) -> str:
@@ -33,7 +44,10 @@ class Delayed(Exception):
 
 
 class RetryAfter(Delayed):
-    """Raised by a handler to fail the attempt and have the message redelivered after delay, not the back-off."""
+    """Raised by a handler to fail the attempt and have the message redelivered after delay, not the back-off.
+
+    With hold, the other jobs of the "task" or of its "key" wait too.
+    """
 
     __module__ = "regent"  # dead letters show it
 
@@ -41,7 +55,8 @@ class RetryAfter(Delayed):
 class Postpone(Delayed):
     """Raised by a handler to have the message redelivered after delay with the same attempt.
 
-    No failure is counted. The rest of its partition waits too.
+    No failure is counted. The rest of an ordered partition waits too. With hold, so do the other jobs of the "task"
+    or of its "key".
     """
 
 

@@ -94,6 +94,7 @@ class Message(Generic[V]):
 
     # The server's response to the step's error that has ended this attempt. Without an annotation, it is no field.
     _step_retry = cast("dict[str, Any] | None", None)
+    _step_holds = cast("tuple[BaseException, ...]", ())  # the errors of steps whose holds have been set
 
     @property
     def reference(self) -> str:

@@ -4,21 +4,27 @@ import abc
 import asyncio
 import itertools
 import json
+import logging
+from collections.abc import Generator
 from concurrent.futures import Future
-from typing import Any
+from typing import Any, cast
 
 import httpx
 
 from .._core import _http
-from .._core._exchange import Exchange, Request
+from .._core._exchange import Exchange, Request, drive
 from .._core._items import Encoded
+from .._core._outcome import Delayed
 from .._core._types import Message, RegentError
-from .._worker._base import WorkerBase
+from .._worker._call import CallingWorker
+from .._worker._holds import HOLD_FAILED, HOLDS_PATH, hold_members, holds_in
 from .._worker._own_ack import note_cancellation
 from .._worker._task_failure import refusal_delay_ms, refusal_members
 from . import _definition
 from ._enqueue import NewJob
 from ._journal_calls import as_call
+
+_log = logging.getLogger("regent")
 
 
 class Link(abc.ABC):
@@ -52,6 +58,23 @@ class Link(abc.ABC):
         """Ask for how many milliseconds a job that this code does not understand waits for a newer worker."""
         return None
 
+    def set_holds(self, message: Message, error: BaseException) -> Generator[Request | Future[None], Any]:
+        """Set the holds that an error asks for. If that fails, the job's own delay still applies."""
+        for request in holds_in(error):
+            message._step_holds += (request,)
+            yield from self._set_hold(message, request)
+
+    def set_final_holds(self, message: Message, error: BaseException) -> None:
+        """Do the same for the error of a whole attempt, in the helpers for tests. A worker does that itself."""
+        for request in holds_in(error, message._step_holds):
+            drive(cast("Exchange[None]", self._set_hold(message, request)), self.send)
+
+    def _set_hold(self, message: Message, request: Delayed) -> Generator[Request | Future[None], Any]:
+        try:
+            yield Request(HOLDS_PATH, hold_members(message.info, request))
+        except RegentError as error:
+            _log.warning("regent: %s (task=%r): %s", HOLD_FAILED, message.queue, error)
+
 
 def items_of(body: Encoded) -> list[str]:
     """Return for each job of a spawn's request the text by which a later run recognizes it, as a server would."""
@@ -67,7 +90,7 @@ def is_undecryptable(error: Exception) -> bool:
 class WorkerLink(Link):
     """Uses the worker's connections, which lead to the server of the lease."""
 
-    def __init__(self, worker: WorkerBase):
+    def __init__(self, worker: CallingWorker):
         self._worker, self.loop = worker, worker.loop
 
     def send(self, request: Request) -> Any:
@@ -119,6 +142,10 @@ class WorkerLink(Link):
             return None
         delay_ms = refusal_delay_ms(worker.request, refusal_members(message.info, error, rollout))
         return asyncio.run_coroutine_threadsafe(delay_ms, worker.loop)
+
+    def _set_hold(self, message: Message, request: Delayed) -> Generator[Request | Future[None], Any]:
+        worker = self._worker
+        yield asyncio.run_coroutine_threadsafe(worker.controls.own_holds.set(message.info, request), worker.loop)
 
 
 def _arguments(request: Request) -> dict[str, Any]:

@@ -472,6 +472,8 @@ class _Step:
     def _fail(self, run: Run, raised: BaseException) -> Work[None]:
         """Let the server decide whether an error is final, unless it says nothing about the step."""
         error = request_in(raised) or raised
+        # Other steps may still run, and the function may catch a final error.
+        yield from run.link.set_holds(run.message, raised)
         if isinstance(error, Postpone) or is_lost_connection(error) or is_aborted():
             run.fail_attempt(self._key, error)
         may_retry = not isinstance(error, DeadLetter) and run.retries.accepts(error)

@@ -13,6 +13,7 @@ from .._core._types import RegentError
 from .._core._waiting import Interrupted
 from .._operations._queues import group_path
 from ._base import WorkerBase
+from ._holds import OwnHolds
 from ._lease import Lease
 
 HOLD_TIME = 0.5
@@ -39,6 +40,7 @@ class _Limits(NamedTuple):
     rate: object = None
     partition_concurrency: int | None = None
     partition_rate: object = None
+    last_hold: str | None = None  # changes with each hold, so that the leases from before it are released
 
 
 class Controls:
@@ -46,6 +48,7 @@ class Controls:
 
     def __init__(self, worker: WorkerBase):
         self.share = sys.maxsize  # the number of leases that maxConcurrency allows ahead
+        self.own_holds = OwnHolds(worker)
         self._worker = worker
         self._reading = asyncio.Lock()  # held during a read, so that runners share one
         self._limits = _Limits()
@@ -58,6 +61,8 @@ class Controls:
         Under either rate limit, or if the read has failed, only the first call may be late. That lets a slow connection
         make progress, and exceeds the limit by at most one call for each slot.
         """
+        if self.own_holds.forbid(lease):
+            return False
         if time.monotonic() - lease.granted < HOLD_TIME:
             return True
         if self.older_than(HOLD_TIME) and lease.reads < _MAX_READS:
@@ -103,4 +108,5 @@ class Controls:
             # A rejection means no limits. The next pop or ack reports any other problem.
             return _Limits() if rejected(error) else None
         names = ("maxConcurrency", "rateLimit", "partitionConcurrency", "partitionRate")
-        return _Limits(read["paused"] or read["queuePaused"], *map(read.get, names))
+        limits = _Limits(read["paused"] or read["queuePaused"], *map(read.get, names))
+        return limits._replace(last_hold=read.get("holds", {}).get("lastSetAt"))

@@ -15,6 +15,7 @@ from ._dispatch import Dispatcher
 from ._exits import ends_consume, is_interrupt
 from ._fetch import Fetcher
 from ._groups import retry_after
+from ._holds import holds_in
 from ._lease import Ack, Lease, error_text, stack_text
 from ._pace import ROTATION_TIME
 from ._renew import Renewer
@@ -159,6 +160,9 @@ class Runner:
             self._worker.cancel()  # the event loop is shutting down
         if why is Outcome.REFUSED:
             return lease.release(start)
+        if isinstance(why, BaseException):
+            for request in holds_in(why, lease.message._step_holds if lease.message else ()):
+                await self._worker.controls.own_holds.set(PoppedMessage.from_dict(lease.messages[start]), request)
         if lease.has_canceled(start, end):
             if isinstance(why, BaseException) and ends_consume(why):
                 self._worker.fail(why)

@@ -40,6 +40,11 @@ FROM json_to_record(CAST($1 AS text)::json)
                definition jsonb, reference text, after text, "errorType" text, "mayRetry" boolean,
                "retryLimit" integer, call integer)"""
 
+_HOLD = """
+SELECT to_json(queen.hold_jobs_v1(i."partitionId", i."leaseId", i.hold, i."delayMs", i."consumerGroup"))::text
+FROM json_to_record(CAST($1 AS text)::json)
+         AS i ("partitionId" uuid, "leaseId" text, "consumerGroup" text, hold text, "delayMs" bigint)"""
+
 # The step would do nothing while a server is running one.
 _LOCK_CHECKS = "SELECT count(pg_advisory_xact_lock(queen._lock_id(CAST($1 AS text)::json ->> 'name')))::text"
 
@@ -79,6 +84,8 @@ class DatabaseLink(Link):
     def send(self, request: Request) -> Any:
         *_, reference, action = request.path.split("/")
         members: Any = request.body or {"reference": unquote(reference), **(request.params or {})}
+        if action == "holds":
+            return _as_request(query(_HOLD, **members))
         if action == "record":
             members = members | {"value": json.dumps(members.get("value"))}
         return _as_request(query(_REQUEST.format(call=_CALLS[action]), **members))

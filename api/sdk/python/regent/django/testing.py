@@ -49,6 +49,10 @@ WITH due AS (
     WHERE queue IN (SELECT json_array_elements_text(CAST($1 AS text)::json -> 'queues')))
 SELECT 'null'"""
 
+_LIFT_HOLDS = """
+SELECT count(queen._lift_holds(q.id, p_group => NULL))::text
+FROM queen.queues AS q WHERE q.name IN (SELECT json_array_elements_text(CAST($1 AS text)::json -> 'queues'))"""
+
 # A pop would create a missing queue without its definition.
 _POP = """
 SELECT coalesce(json_agg(json_build_array(m, (
@@ -87,13 +91,14 @@ def run_tasks(*queues: str, scheduled: bool = False) -> int:
     They run one at a time on the test's connection, without a server or the task's timeout, so it also works in a
     TestCase. The first error is raised after it has been recorded, and the next call makes the retry, if the queue
     allows one, or calls on_failure. A job that is not understood fails at once.
-    scheduled makes the jobs due that are waiting for their time when the call begins. It also ends every sleep and the
-    delay of every child, and lets a wait time out when nothing else can run.
+    scheduled makes the jobs due that are waiting for their time when the call begins. It also lifts earlier holds,
+    ends every sleep and the delay of every child, and lets a wait time out when nothing else can run.
     """
     tasks = discover(queues)
     tasks = [hook for task in tasks for hook in task._hooks.values()] + tasks  # the hooks' queues must exist first
     if scheduled:
-        execute(query(_MAKE_TIMERS_DUE, queues=[task.name for task in tasks]))
+        for statement in _MAKE_TIMERS_DUE, _LIFT_HOLDS:
+            execute(query(statement, queues=[task.name for task in tasks]))
     has_steps, succeeded = any(task._settings.steps for task in tasks), 0
     for _ in skips():
         succeeded += _run_due(tasks, has_steps)
@@ -147,9 +152,11 @@ def _run(task: BaseTask[Any, Any], message: Message) -> bool:
         with _keeping_progress(message), _survivable(), current_cancellation.set(Cancellation()):
             _call(task, message)
     except Postpone as postponed:
+        DatabaseLink().set_final_holds(message, postponed)
         _end(message, "retry", delay=postponed.delay_ms)
         return False
     except Exception as error:
+        DatabaseLink().set_final_holds(message, error)
         text = f"{type(error).__name__}: {error}".replace("\0", "")
         verdict = task._settings.retries.verdict(error, message)
         if verdict == "retry" and "retryAfterMs" in (message._step_retry or {}):  # the step has a limit of its own

@@ -90,6 +90,9 @@ class _Runner(Memory):
             try:
                 with as_current_job(CurrentJob(message, keep_progress, MemoryLink(self, job))):
                     yield message
+            except Exception as error:
+                MemoryLink(self, job).set_final_holds(message, error)
+                raise
                 job._members |= result.members  # a task of django.tasks reports a lost return value there
             finally:
                 current_cancellation.reset(cancellation)
@@ -151,8 +154,8 @@ class CapturedJobs(Sequence[CapturedJob]):
         error is raised after it has been recorded. The next call makes the retry, if the task allows one, or calls
         on_failure.
 
-        scheduled makes the jobs due that are waiting for their time when the call begins. It also ends every sleep and
-        the delay of every child, and lets a wait time out when nothing else can run.
+        scheduled makes the jobs due that are waiting for their time when the call begins. It also lifts earlier holds,
+        ends every sleep and the delay of every child, and lets a wait time out when nothing else can run.
         """
         succeeded = 0
         for job in self._due(scheduled):
@@ -172,8 +175,10 @@ class CapturedJobs(Sequence[CapturedJob]):
         for waiting in self if scheduled else ():
             if not waiting._journal.waiting:
                 waiting._due = min(waiting._due, datetime.now(UTC))
+        if scheduled:
+            self._runner.holds.clear()
         for _ in skips():
-            while job := self._runner.next_job(self._runner.unfinished()):
+            while job := self._runner.next_job(j for j in self._runner.unfinished() if not self._runner.is_on_hold(j)):
                 yield job
             if not (scheduled and self._skip_ahead()):
                 return

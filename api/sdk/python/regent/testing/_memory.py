@@ -14,7 +14,7 @@ import httpx
 from .._core._exchange import drive
 from .._core._headers import with_middleware
 from .._core._outcome import Postpone
-from .._core._types import Message
+from .._core._types import Message, RegentError
 from .._operations import _jobs
 from .._tasks._enqueue import Enqueued, NewJob, as_messages
 from .._tasks._handler import encode_result
@@ -49,6 +49,7 @@ class Memory:
         self._partitions: dict[tuple[str, str], list[CapturedJob]] = collections.defaultdict(list)
         self._by_priority = {name: collections.deque[CapturedJob]() for name in ("high", "normal", "low")}
         self._expiring: list[CapturedJob] = []  # those whose expiry may come before their next delivery
+        self.holds: dict[tuple[str, str | None], datetime] = {}  # the end of each, by task and partition
         self._lock = threading.RLock()
 
     def add(self, task: BaseTask[Any, Any], jobs: list[NewJob]) -> list[Enqueued]:
@@ -126,6 +127,18 @@ class Memory:
             while jobs and not jobs[0]._is_unfinished():
                 jobs.popleft()
             yield from jobs
+
+    def hold(self, job: CapturedJob, hold: str, delay_ms: int) -> None:
+        """Follow queen.hold_jobs_v1."""
+        if hold == "key" and job._partition == "Default":
+            raise RegentError("hold is key, but the job has no partition key", 400, "QN400")
+        key = job._source.name, job._partition if hold == "key" else None
+        until = datetime.now(UTC) + timedelta(milliseconds=delay_ms)
+        self.holds[key] = max(until, self.holds.get(key, until))
+
+    def is_on_hold(self, job: CapturedJob) -> bool:
+        ends = (self.holds.get((job._source.name, partition)) for partition in (None, job._partition))
+        return any(end and end > datetime.now(UTC) for end in ends)
 
     def next_job(self, candidates: Iterable[CapturedJob]) -> CapturedJob | None:
         """Return the first job that a worker could start."""

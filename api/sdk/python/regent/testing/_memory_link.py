@@ -34,6 +34,9 @@ class MemoryLink(Link):
 
     def _answer(self, action: str, request: Any) -> Encoded:
         job, journal = self._job, self._journal
+        if action == "holds":
+            self._memory.hold(job, request["hold"], request["delayMs"])
+            return {}
         if action == "open":
             job._expires_at = None
             return journal.open()

@@ -44,6 +44,7 @@ export const RESULT_MARKS: Record<string, string> = {
   "GET /api/v1/doctor": "findings total",
   "POST /api/v1/enqueue": "jobs",
   "POST /api/v1/fetch": "entries",
+  "POST /api/v1/holds": "heldUntil",
   "GET /api/v1/jobs": "reference queue partition transactionId partitionId offset consumerGroup attempts lastError worker runAt limited deadLetterId",
   "POST /api/v1/jobs": "jobs",
   "POST /api/v1/jobs/cancel": "matched changed canceling kept queues before",

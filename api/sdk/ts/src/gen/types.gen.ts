@@ -1572,7 +1572,7 @@ export type FoundJob = {
     isEncrypted: boolean;
     lastError: string | null;
     /**
-     * Whether partitionConcurrency or partitionRate holds it back.
+     * Whether partitionConcurrency, partitionRate or a hold on its key keeps it from starting.
      */
     limited: boolean;
     /**
@@ -1658,6 +1658,10 @@ export type FoundJob = {
 export type GroupControls = {
     consumerGroup: string;
     /**
+     * Absent unless the group has a hold, or has recently had one.
+     */
+    holds?: Holds;
+    /**
      * Leases that the group may hold at once; null for no limit.
      */
     maxConcurrency: number | null;
@@ -1706,7 +1710,7 @@ export type GroupControlsRequest = {
      */
     partitionRate?: RateLimit;
     /**
-     * Pops find nothing while the group is paused. Pushes and acks continue.
+     * Pops find nothing while the group is paused. Pushes and acks continue. Resuming also lifts the group's holds.
      */
     paused?: boolean | null;
     /**
@@ -1861,6 +1865,60 @@ export type Health = {
     version: string;
 };
 
+export type HeldPartition = {
+    partition: string;
+    until: string;
+};
+
+export type HoldRequest = {
+    /**
+     * Group that received the message.
+     */
+    consumerGroup?: string | null;
+    /**
+     * The time from now for which no such job starts.
+     */
+    delayMs: number;
+    /**
+     * Either task, for all of the group's messages in the queue, or key, for those in the same partition.
+     */
+    hold: string;
+    /**
+     * The value from the popped message.
+     */
+    leaseId: string;
+    /**
+     * The value from the popped message.
+     */
+    partitionId: string;
+};
+
+export type HoldResponse = {
+    /**
+     * It is later than requested if an earlier hold lasts longer.
+     */
+    heldUntil: string;
+};
+
+export type Holds = {
+    /**
+     * When a hold was last requested. If it changes, a worker releases the messages that it has not started.
+     */
+    lastSetAt: string;
+    /**
+     * The partitions that have a hold of their own. At most 1000 are counted.
+     */
+    partitionCount: number;
+    /**
+     * The ten of them whose holds end last.
+     */
+    partitions: Array<HeldPartition>;
+    /**
+     * The end of the hold on all partitions. Absent if there is none.
+     */
+    until?: string;
+};
+
 export type Identity = {
     /**
      * The access levels of the routes that these roles may call.
@@ -1913,7 +1971,7 @@ export type Job = {
     finishedAt?: string;
     lastError: string | null;
     /**
-     * Whether partitionConcurrency or partitionRate holds it back.
+     * Whether partitionConcurrency, partitionRate or a hold on its key keeps it from starting.
      */
     limited: boolean;
     /**
@@ -2427,7 +2485,7 @@ export type JobWait = {
      */
     blockedBy?: string;
     /**
-     * One of scheduled, paused, no_worker, no_key, backoff, behind, limit, delay, sleep, signal, children and ready, or for a canceling job running, children and hook. Later releases may add others.
+     * One of scheduled, paused, no_worker, no_key, backoff, behind, hold, limit, delay, sleep, signal, children and ready, or for a canceling job running, children and hook. Later releases may add others.
      */
     cause: string;
     /**
@@ -3067,7 +3125,7 @@ export type ListedJob = {
     finishedAt?: string;
     lastError: string | null;
     /**
-     * Whether partitionConcurrency or partitionRate holds it back.
+     * Whether partitionConcurrency, partitionRate or a hold on its key keeps it from starting.
      */
     limited: boolean;
     /**
@@ -6963,11 +7021,11 @@ export type TaskHealth = {
      */
     delaySeconds: number;
     /**
-     * The problem in words.
+     * The problem or the hold in words.
      */
     reason?: string;
     /**
-     * One of idle, active, limited and paused, or of the problems no_worker, failing, stuck, late and expiring. Later releases may add others.
+     * One of idle, active, limited, held and paused, or of the problems no_worker, failing, stuck, late and expiring. Later releases may add others.
      */
     state: string;
 };
@@ -10801,6 +10859,66 @@ export type FetchResponses = {
 };
 
 export type FetchResponse2 = FetchResponses[keyof FetchResponses];
+
+export type HoldJobsData = {
+    /**
+     * The lease and the hold.
+     */
+    body: HoldRequest;
+    path?: never;
+    query?: never;
+    url: '/api/v1/holds';
+};
+
+export type HoldJobsErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Conflict
+     */
+    409: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type HoldJobsError = HoldJobsErrors[keyof HoldJobsErrors];
+
+export type HoldJobsResponses = {
+    /**
+     * The hold is in force.
+     */
+    200: HoldResponse;
+};
+
+export type HoldJobsResponse = HoldJobsResponses[keyof HoldJobsResponses];
 
 export type FindJobData = {
     body?: never;

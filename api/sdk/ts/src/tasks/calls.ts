@@ -81,6 +81,7 @@ function stepJob(worker: WorkerBase, span: Span, calls: JournalCalls): StepJob {
     isStopping: () => worker.stopping.signal.aborted,
     isAboutToStop: (error) => stopExcuses(worker, lease, span.attempt, error),
     isLeaseLost: () => lease.hold === 'dropped',
+    setHold: (error) => worker.ownHolds.set(message, error),
     mayRetry: (error) => mayRetry(worker.retryOn, error, (failure) => worker.log('retryOn failed', {}, failure)),
     restartAttempts: (lastAttempt) => void ([span.attempt, message.lastAttempt] = [1, lastAttempt]),
     log: (text, step, error) => worker.log(text, { job: message.transactionId, step }, error),

@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { createHash } from 'node:crypto';
 import { DeadLetter } from '../core/errors.js';
-import { HandlerTimeout, Postpone } from '../core/outcome.js';
+import { HandlerTimeout, holdOf, Postpone } from '../core/outcome.js';
 import { sleep } from '../core/retry.js';
 import type { JournalEntry } from '../gen/types.gen.js';
 import { databaseMessage, isConflict, type Transactor } from '../sql/transactions.js';
@@ -22,6 +22,8 @@ export interface StepJob {
   /** Is isStopping after an error, and waits briefly for a signal that may have caused it. */
   isAboutToStop(error: unknown): Promise<boolean>;
   isLeaseLost(): boolean;
+  /** Sets the hold that an error asks for, if any. */
+  setHold(error: unknown): Promise<void>;
   /** Applies the task's option retryOn. */
   mayRetry(error: unknown): Promise<boolean>;
   /** Tells the worker that the job's attempts count from 1 again. */
@@ -126,6 +128,8 @@ export class StepExecution {
     run.throwIfBroken(error);
     const cause = hasTimedOut(run.signal) ? (run.signal.reason as Error) : error;
     const stop = { source: 'step', error: new Suspended(`${what} has ended this attempt`), cause } as const;
+    // Other steps may still run, and the function may catch a final error.
+    if (holdOf(cause)) await job.setHold(cause);
     if (cause instanceof Postpone) run.suspend(`${what} has postponed the job`, cause.delayMs);
     if (cause instanceof DeadLetter && job.isStopping()) run.suspend('the worker is stopping', 0);
     const mayRetry = !(cause instanceof DeadLetter) && (await job.mayRetry(cause));

@@ -68,13 +68,14 @@ export class Capture implements Iterable<CapturedJob>, Disposable {
   /**
    * Runs the jobs that are due, one at a time, and then those that they have enqueued. It returns the number that have
    * completed, or throws the first error of a handler, after onFailure if the job has become a dead letter. With scheduled it
-   * also runs the jobs that are delayed, or that wait for another attempt after an earlier call.
+   * also runs the jobs that are delayed, or that wait for another attempt after an earlier call, and lifts earlier holds.
    *
    * A job with steps is resumed when its signal has arrived or its children have ended. scheduled also ends its sleeps, and
    * lets a wait time out when nothing else can run.
    */
   async run(options: { scheduled?: boolean } = {}): Promise<number> {
     requireKnown('run', options, ['scheduled']);
+    if (options.scheduled) for (const job of this.#jobs) job.store.holds.lift();
     const tried = new Set<MemoryJob>();
     let completed = 0;
     for (let round = 0; ; round++) {

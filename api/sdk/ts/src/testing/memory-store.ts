@@ -23,6 +23,7 @@ import { CAPTURED_LEASE } from '../worker/own-ack.js';
 import { applicationHeaders, mayRetry } from '../worker/task-failure.js';
 import { withTimeout } from '../worker/timeout.js';
 import { MemoryCancellation, unfinishedAmong } from './memory-cancellation.js';
+import { MemoryHolds } from './memory-holds.js';
 import { MemoryJournal, refuse } from './memory-journal.js';
 
 const RANKS: Record<string, number> = { high: -1, low: 1 };
@@ -234,6 +235,7 @@ export class MemoryJob {
 
 /** Holds and runs the captured jobs of one task. */
 export class MemoryStore implements JobStore {
+  readonly holds = new MemoryHolds();
   private readonly registration: TaskRegistration;
   private readonly byReference = new Map<string, MemoryJob>();
   /** By partition, and id or debounce key. */
@@ -369,6 +371,7 @@ export class MemoryStore implements JobStore {
       job.end({ state: 'completed', ...storable(await this.handle(job, controller)) });
       return true;
     } catch (error) {
+      this.holds.set(job.encoded.members.partition, error);
       job.isPostponed = error instanceof Postpone;
       if (!job.isPostponed || job.isCanceling) job.journal.awaiting = undefined;
       if (job.isCanceling) return false;
@@ -382,10 +385,10 @@ export class MemoryStore implements JobStore {
     }
   }
 
-  /** Reports whether another job of its key must end first, or will run instead. */
+  /** Reports whether it is on hold, or another job of its key must end first or will run instead. */
   isHeldBack(job: MemoryJob): boolean {
     const { options } = this.registration;
-    if (job.earlierHolder || this.blockers(job).length > 0) return true;
+    if (this.holds.covers(job.encoded.members.partition) || job.earlierHolder || this.blockers(job).length > 0) return true;
     if (!this.isOrdered) return false;
     return this.waitingWith(job).some((other) => (options.conflation ? other.sequence > job.sequence : other.status.startedAt && byPlace(other, job) < 0));
   }
@@ -522,6 +525,7 @@ export class MemoryStore implements JobStore {
     return {
       journal: job.journal, isStopping: () => false, isAboutToStop: () => Promise.resolve(false), isLeaseLost: () => false, restartAttempts() {},
       isCanceled: () => job.isCanceling, noteCanceled() {}, abort: (reason) => controller.abort(reason),
+      setHold: (error) => Promise.resolve(this.holds.set(job.encoded.members.partition, error)),
       mayRetry: (error) => mayRetry(this.registration.calls.retryOn, error, console.warn), log: console.warn,
     };
   }

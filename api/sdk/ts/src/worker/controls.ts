@@ -61,6 +61,7 @@ export class Controls {
    * progress, and exceeds the limit by at most one call for each slot.
    */
   permit(lease: Lease, i: number): boolean | undefined {
+    if (this.worker.ownHolds.forbid(lease)) return false;
     const oldest = performance.now() - HOLD_MS;
     if (lease.granted > oldest) return true;
     if (this.readAt <= oldest) return undefined;
@@ -103,6 +104,8 @@ interface Limits {
   rateLimit?: object;
   partitionConcurrency?: number;
   partitionRate?: object;
+  /** Changes with each hold, so that the leases from before it are released. */
+  lastHold?: string;
 }
 
 function toLimits(controls?: GroupControls): Limits {
@@ -112,5 +115,6 @@ function toLimits(controls?: GroupControls): Limits {
     rateLimit: controls?.rateLimit ?? undefined,
     partitionConcurrency: controls?.partitionConcurrency ?? undefined,
     partitionRate: controls?.partitionRate ?? undefined,
+    lastHold: controls?.holds?.lastSetAt,
   };
 }

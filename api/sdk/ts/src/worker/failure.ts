@@ -15,6 +15,8 @@ export class Repeat extends Error {}
 /** Returns the acks that end a lease after a call has failed. */
 export async function failureAcks(worker: WorkerBase, span: Span, error: unknown): Promise<AckItem[]> {
   const { lease, start, end } = span;
+  // A step has set its hold when it failed.
+  if (!span.stepRetry) await worker.ownHolds.set(lease.messages[start], error);
   const first = { ...lease.ack(start, 'retry'), ...(await decide(worker, span, error)) };
   // The lease time lets the process end before the message is delivered again.
   if (lease.call === 'outlived') first.retryAfterMs = delayMs({ delayMs: worker.options.leaseSeconds * 1000 });

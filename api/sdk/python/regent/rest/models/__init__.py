@@ -105,6 +105,10 @@ lazy from .group_stats_page import GroupStatsPage
 lazy from .health import Health
 lazy from .health_database import HealthDatabase
 lazy from .health_status import HealthStatus
+lazy from .held_partition import HeldPartition
+lazy from .hold_request import HoldRequest
+lazy from .hold_response import HoldResponse
+lazy from .holds import Holds
 lazy from .identity import Identity
 lazy from .job import Job
 lazy from .job_awaiting import JobAwaiting
@@ -545,6 +549,10 @@ __all__ = (
     "Health",
     "HealthDatabase",
     "HealthStatus",
+    "HeldPartition",
+    "HoldRequest",
+    "HoldResponse",
+    "Holds",
     "Identity",
     "Job",
     "JobAwaiting",

@@ -31,7 +31,7 @@ class FoundJob:
         duration_ms (int | None): How long it has been running, or how long its last attempt took if it is finished.
         is_encrypted (bool): Whether the payload is stored encrypted.
         last_error (None | str):
-        limited (bool): Whether partitionConcurrency or partitionRate holds it back.
+        limited (bool): Whether partitionConcurrency, partitionRate or a hold on its key keeps it from starting.
         offset (int | None): Null unless the message was found.
         partition (str):
         partition_id (None | str): Null unless the message was found.

@@ -20,7 +20,8 @@ class GroupControlsRequest:
     """
     Attributes:
         max_concurrency (int | None | Unset): Leases that the group may hold at once.
-        paused (bool | None | Unset): Pops find nothing while the group is paused. Pushes and acks continue.
+        paused (bool | None | Unset): Pops find nothing while the group is paused. Pushes and acks continue. Resuming
+            also lifts the group's holds.
         rate_limit (None | RateLimitType0 | Unset):
         partition_concurrency (int | None | Unset): Leases that one partition of an unordered queue may have at once.
         partition_rate (None | RateLimitType0 | Unset):

@@ -10,6 +10,7 @@ from attrs import field as _attrs_field
 from ..types import UNSET, Unset
 
 if TYPE_CHECKING:
+    from ..models.holds import Holds
     from ..models.rate_limit_type_0 import RateLimitType0
 
 
@@ -28,6 +29,7 @@ class GroupControlsType0:
         queue_paused (bool): Whether the whole queue is paused.
         rate_limit (None | RateLimitType0):
         subscribed (bool): Whether the group has popped from the queue. Controls can be set before that.
+        holds (Holds | Unset):
         partition_concurrency (int | None | Unset): Leases that one partition of an unordered queue may have at once;
             null for no limit.
         partition_rate (None | RateLimitType0 | Unset):
@@ -41,6 +43,7 @@ class GroupControlsType0:
     queue_paused: bool
     rate_limit: None | RateLimitType0
     subscribed: bool
+    holds: Holds | Unset = UNSET
     partition_concurrency: int | None | Unset = UNSET
     partition_rate: None | RateLimitType0 | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
@@ -73,6 +76,10 @@ class GroupControlsType0:
 
         subscribed = self.subscribed
 
+        holds: dict[str, Any] | Unset = UNSET
+        if not isinstance(self.holds, Unset):
+            holds = self.holds.to_dict()
+
         partition_concurrency: int | None | Unset
         if isinstance(self.partition_concurrency, Unset):
             partition_concurrency = UNSET
@@ -101,6 +108,8 @@ class GroupControlsType0:
                 "subscribed": subscribed,
             }
         )
+        if holds is not UNSET:
+            field_dict["holds"] = holds
         if partition_concurrency is not UNSET:
             field_dict["partitionConcurrency"] = partition_concurrency
         if partition_rate is not UNSET:
@@ -110,6 +119,7 @@ class GroupControlsType0:
 
     @classmethod
     def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
+        from ..models.holds import Holds
         from ..models.rate_limit_type_0 import RateLimitType0
 
         d = dict(src_dict)
@@ -160,6 +170,13 @@ class GroupControlsType0:
 
         subscribed = d.pop("subscribed")
 
+        _holds = d.pop("holds", UNSET)
+        holds: Holds | Unset
+        if isinstance(_holds, Unset):
+            holds = UNSET
+        else:
+            holds = Holds.from_dict(_holds)
+
         def _parse_partition_concurrency(data: object) -> int | None | Unset:
             if data is None:
                 return data
@@ -197,6 +214,7 @@ class GroupControlsType0:
             queue_paused=queue_paused,
             rate_limit=rate_limit,
             subscribed=subscribed,
+            holds=holds,
             partition_concurrency=partition_concurrency,
             partition_rate=partition_rate,
         )

@@ -27,7 +27,7 @@ class Job:
         consumer_group (None | str): The group whose state this is. __QUEUE_MODE__ means consumers without a group.
         dead_letter_id (None | str):
         last_error (None | str):
-        limited (bool): Whether partitionConcurrency or partitionRate holds it back.
+        limited (bool): Whether partitionConcurrency, partitionRate or a hold on its key keeps it from starting.
         offset (int | None): Null unless the message was found.
         partition (str):
         partition_id (None | str): Null unless the message was found.

@@ -28,7 +28,7 @@ class ListedJob:
         created_at (datetime.datetime | None): When the message was stored; null if only its dead letter remains.
         dead_letter_id (None | str):
         last_error (None | str):
-        limited (bool): Whether partitionConcurrency or partitionRate holds it back.
+        limited (bool): Whether partitionConcurrency, partitionRate or a hold on its key keeps it from starting.
         offset (int | None): Null unless the message was found.
         partition (str):
         partition_id (None | str): Null unless the message was found.

@@ -17,9 +17,9 @@ class TaskHealth:
     Attributes:
         affected_jobs (int): The jobs that the problem affects, or 0 if there is no problem.
         delay_seconds (int): The longest time for which a job has been due without starting.
-        state (str): One of idle, active, limited and paused, or of the problems no_worker, failing, stuck, late and
-            expiring. Later releases may add others.
-        reason (str | Unset): The problem in words.
+        state (str): One of idle, active, limited, held and paused, or of the problems no_worker, failing, stuck, late
+            and expiring. Later releases may add others.
+        reason (str | Unset): The problem or the hold in words.
     """
 
     affected_jobs: int

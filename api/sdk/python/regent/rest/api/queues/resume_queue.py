@@ -102,7 +102,7 @@ def sync_detailed(
 ) -> Response[Error | QueuePause]:
     """Resume a paused queue
 
-     Groups that were paused separately stay paused.
+     Also lifts all holds. Groups that were paused separately stay paused.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
@@ -133,7 +133,7 @@ def sync(
 ) -> Error | QueuePause | None:
     """Resume a paused queue
 
-     Groups that were paused separately stay paused.
+     Also lifts all holds. Groups that were paused separately stay paused.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
@@ -159,7 +159,7 @@ async def asyncio_detailed(
 ) -> Response[Error | QueuePause]:
     """Resume a paused queue
 
-     Groups that were paused separately stay paused.
+     Also lifts all holds. Groups that were paused separately stay paused.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
@@ -188,7 +188,7 @@ async def asyncio(
 ) -> Error | QueuePause | None:
     """Resume a paused queue
 
-     Groups that were paused separately stay paused.
+     Also lifts all holds. Groups that were paused separately stay paused.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
