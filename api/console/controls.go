@@ -75,7 +75,7 @@ func groupControls(r *request, g wire.GroupStats) (ui.Node, error) {
 		paused = ui.Inline(ui.If(c.Paused, ui.Badge(ui.Warning, "Group")),
 			ui.If(c.QueuePaused, ui.Link(link("queue", "queue", g.Queue), ui.Badge(ui.Warning, "Whole queue"))))
 	}
-	return ui.Join(
+	return ui.Join(holdAdvice(r, c, r.isTaskGroup()),
 		ui.Facts(ui.Labeled("Paused", paused), ui.Labeled("Paused since", ui.Optional(c.PausedAt, ui.Time)),
 			ui.Labeled("Concurrency", concurrencyText(c.MaxConcurrency, "lease")), ui.Labeled("Rate", rateText(c.RateLimit, "message")),
 			ui.Labeled("Concurrency per partition", concurrencyText(c.PartitionConcurrency, "lease")), ui.Labeled("Rate per partition", rateText(c.PartitionRate, "message"))),

@@ -194,8 +194,10 @@ func whyWaiting(j wire.Job, ofTask bool) ui.Node {
 		next = ui.LinkButton(withQuery("job", jobAddress(*j.Why.BlockedBy, j.ConsumerGroup)), "Show that job")
 	case cause == "no_worker" && ofTask:
 		next = ui.LinkButton("workers", "Show workers")
-	case (cause == "paused" || cause == "limit") && ofTask:
+	case (cause == "paused" || cause == "limit" || cause == "hold") && ofTask:
 		next = ui.LinkButton(taskURL(j.Queue), "Show task")
+	case cause == "hold":
+		next = ui.LinkButton(link("group", "queue", j.Queue, "group", orZero(j.ConsumerGroup)), "Show group")
 	case cause == "paused" || cause == "limit":
 		next = ui.LinkButton(link("queue", "queue", j.Queue), "Show queue")
 	}

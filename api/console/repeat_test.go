@@ -151,6 +151,7 @@ func actionCases() map[string]actionCase {
 		"pause-queue": {prepare: log("pause-queue?queue=orders&paused=true"),
 			changes: map[string]func(site){"paused or resumed": api(http.MethodPost, "resources/queues/orders/pause", object{})}},
 		"pause-group":         {prepare: log("pause-group" + group + "&paused=true"), changes: controlChanges},
+		"lift-holds":          {prepare: log("lift-holds" + group), changes: controlChanges},
 		"limit-group":         {prepare: log("limit-group" + group), form: []string{"concurrency", "2"}, changes: controlChanges},
 		"dead-letter-message": {prepare: log("dead-letter-message" + group + "&partition=orders&offset=1"), changes: groupChanges},
 		"cancel-job":          {prepare: job("cancel-job?reference=REF", failed)},

@@ -95,6 +95,7 @@ func actions() map[string]action {
 		"delete-group":        {needs: admin, required: group, confirm: confirmGroup, dialog: deleteGroupDialog, apply: deleteGroup, subject: controlsSubject, repeatable: true},
 		"pause-queue":         {needs: admin, required: []string{"queue", "paused"}, dialog: pauseQueueDialog, apply: pauseQueue, subject: queuePauseSubject, repeatable: true},
 		"pause-group":         {needs: admin, required: []string{"queue", "group", "paused"}, dialog: pauseGroupDialog, apply: pauseGroup, subject: controlsSubject, repeatable: true},
+		"lift-holds":          {needs: admin, required: group, dialog: liftHoldsDialog, apply: liftHolds, subject: controlsSubject, repeatable: true},
 		"limit-group":         {needs: admin, required: group, dialog: limitGroupDialog, apply: limitGroup, subject: controlsSubject, repeatable: true},
 		"dead-letter-message": {needs: admin, required: []string{"queue", "group", "partition", "offset"}, dialog: deadLetterMessageDialog, apply: deadLetterMessage, subject: groupSubject, repeatable: true},
 		"cancel-job":          {needs: readWrite, dialog: cancelJobDialog, apply: cancelJob, subject: jobSubjectWith(), repeatable: true},

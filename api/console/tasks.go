@@ -106,7 +106,7 @@ func dropped(a wire.TaskActivity) int64 { return a.Canceled + a.Expired + a.Dele
 // healthLabel returns the tone and the label of a task's health. SQL defines the states.
 func healthLabel(state string) (ui.Tone, string) {
 	tones := map[string]ui.Tone{"no_worker": ui.Danger, "failing": ui.Danger, "stuck": ui.Danger, "late": ui.Warning, "expiring": ui.Warning,
-		"active": ui.Accent, "limited": ui.Accent}
+		"active": ui.Accent, "limited": ui.Accent, "held": ui.Accent}
 	return cmp.Or(tones[state], ui.Neutral), jobStateLabel(state)
 }
 
@@ -252,7 +252,7 @@ func taskCounts(r *request, t wire.TaskStats) (ui.Node, error) {
 	if t.Unfinished.Approximate {
 		note += " The counts are estimates."
 	}
-	return ui.Join(notice, ui.Figures(figures...), ui.Footer(note, pause)), err
+	return ui.Join(notice, holdAdvice(r, c, true), ui.Figures(figures...), ui.Footer(note, pause)), err
 }
 
 // healthAdvice states the problem of a task, and links to the next step.

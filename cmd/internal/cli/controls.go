@@ -33,7 +33,7 @@ consumers use the group.
 }
 
 func newGroupResumeCmd() *cobra.Command {
-	return groupPauseCmd(false, &cobra.Command{Use: "resume GROUP QUEUE", Short: "Resume a paused group; its limits are kept"})
+	return groupPauseCmd(false, &cobra.Command{Use: "resume GROUP QUEUE", Short: "Resume a paused group and lift its holds; its limits are kept"})
 }
 
 func groupPauseCmd(paused bool, cmd *cobra.Command) *cobra.Command {
@@ -136,7 +136,7 @@ func readControls(cmd *cobra.Command, c client.Client, g client.GroupOnQueue) (*
 	return client.Decoded[*wire.GroupControls](c.Controls(cmd.Context(), g))
 }
 
-// controlsCell describes the pauses and limits of a group. It is empty if there are none.
+// controlsCell describes the pauses, holds and limits of a group. It is empty if there are none.
 func controlsCell(c *wire.GroupControls) string {
 	if c == nil {
 		return ""
@@ -148,6 +148,7 @@ func controlsCell(c *wire.GroupControls) string {
 	if c.QueuePaused {
 		parts = append(parts, "queue paused")
 	}
+	parts = append(parts, holdCells(c.Holds)...)
 	if c.MaxConcurrency != nil {
 		parts = append(parts, "max concurrency "+humanize.Comma(int64(*c.MaxConcurrency)))
 	}
@@ -161,6 +162,21 @@ func controlsCell(c *wire.GroupControls) string {
 		parts = append(parts, "partition rate "+formatRate(c.PartitionRate))
 	}
 	return strings.Join(parts, ", ")
+}
+
+// holdCells describes the holds that are in force.
+func holdCells(h *wire.Holds) (cells []string) {
+	if !h.InForce() {
+		return nil
+	}
+	if h.Until != nil {
+		cells = append(cells, "on hold until "+h.Until.Format(time.RFC3339))
+	}
+	if len(h.Partitions) > 0 {
+		longest := h.Partitions[0]
+		cells = append(cells, fmt.Sprintf("%s on hold (%q until %s)", term.Count(h.PartitionCount, "key"), longest.Partition, longest.Until.Format(time.RFC3339)))
+	}
+	return cells
 }
 
 func formatRate(r *wire.RateLimit) string {
@@ -178,7 +194,7 @@ Waiting pops keep waiting, and so do Kafka consumers. Pushes and acks continue.`
 }
 
 func newQueueResumeCmd() *cobra.Command {
-	return queuePauseCmd(false, &cobra.Command{Use: "resume NAME", Short: "Resume a paused queue; groups that were paused separately stay paused"})
+	return queuePauseCmd(false, &cobra.Command{Use: "resume NAME", Short: "Resume a paused queue and lift its holds; groups that were paused separately stay paused"})
 }
 
 func queuePauseCmd(paused bool, cmd *cobra.Command) *cobra.Command {

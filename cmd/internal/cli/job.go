@@ -158,6 +158,8 @@ func jobTable(job wire.Job) term.Table {
 		row("why", job.Why.Text)
 		if job.Why.Cause == "hook" {
 			row("hook", client.Deref(job.Why.BlockedBy))
+		} else if job.Why.Cause == "hold" {
+			row("lift with", "regent queue resume")
 		} else {
 			row("behind", client.Deref(job.Why.BlockedBy))
 		}

@@ -120,7 +120,8 @@ func newTaskLimitCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "limit NAME", Short: "Set or show the concurrency and rate limits of a task", Args: cobra.ExactArgs(1),
 		Long: `Limit restricts all workers of a task together. A limit that you omit is kept,
-and the value none removes it. Without a flag, the command shows the current limits.`,
+and the value none removes it. Without a flag, the command shows the current limits,
+and any holds that jobs have set. regent queue resume lifts those.`,
 		Example: `  regent task limit emails --max-concurrency 4 --rate 10/s`,
 	}
 	change := limitFlags(cmd)

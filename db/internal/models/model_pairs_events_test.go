@@ -183,11 +183,29 @@ func (r *pairsRun) pause() {
 	r.claim(r.main, "separate")
 }
 
+// hold lets a running job set a hold and return at once. The hold lasts until an event needs a running job, or lets two hours pass.
+func (r *pairsRun) hold(kind string) {
+	const length = 90 * time.Minute
+	p := r.runningJob()
+	_, err := r.conn.Exec(r.ctx, `SELECT queen.hold_jobs_v1(p.id, $2, $3, $4, $5)
+		FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = 'q' AND p.name = $1`,
+		p.partition, p.lease.id, kind, length.Milliseconds(), r.main)
+	if kind == "key" && strings.HasPrefix(p.partition, "Default") {
+		require.ErrorContains(r.t, err, "no partition key")
+		return
+	}
+	require.NoError(r.t, err)
+	r.note("%s holds its %s", p, kind)
+	r.heldUntil = map[string]time.Duration{map[string]string{"key": p.partition}[kind]: r.now + length}
+	r.acknowledgeAs(p, "unstarted", new(int32(0)))
+	r.claim(r.main, "separate")
+}
+
 func (r *pairsRun) resume() {
-	if r.isPaused {
+	if r.isPaused || r.heldUntil != nil {
 		r.claim(r.main, "separate")
 		r.exec(`SELECT queen.resume_queue_v1('q')`)
-		r.isPaused = false
+		r.isPaused, r.heldUntil = false, nil
 	}
 }
 

@@ -104,6 +104,8 @@ var pairEvents = []pairEvent{
 	{"is overtaken by a later request", "", (*pairsRun).overtake},
 	{"is changed and changed back", "", func(r *pairsRun) { r.request("off", "on") }},
 	{"a pause", "", (*pairsRun).pause},
+	{"holds its task", "", func(r *pairsRun) { r.hold("task") }},
+	{"holds its key", "", func(r *pairsRun) { r.hold("key") }},
 	{"a seek", "", (*pairsRun).trySeeks},
 	{"a second group", "", (*pairsRun).addSecondGroup},
 	{"an open transaction", "", (*pairsRun).holdTransaction},

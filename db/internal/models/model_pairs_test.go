@@ -96,8 +96,9 @@ type pairsRun struct {
 	requestedAt                        map[*enqueued]int    // the step of each request
 	startedAt                          map[*progress]int    // the step of each message's last delivery
 	isSubscribed, isPaused, isDeployed bool
-	orderedFrom                        int // the first job that was enqueued with the current order_by
-	hooks                              int // the jobs for on_failure
+	heldUntil                          map[string]time.Duration // by partition, and under "" for the task
+	orderedFrom                        int                      // the first job that was enqueued with the current order_by
+	hooks                              int                      // the jobs for on_failure
 	journals                           map[*enqueued]*jobJournal
 	signals                            []sentSignal
 	quietAt                            time.Time     // when checks last found no job with a journal running
@@ -156,6 +157,7 @@ func (r *pairsRun) createTask() {
 // checkGuarantees checks a delivery against the pause, the limits, uniqueness and order.
 func (r *pairsRun) checkGuarantees(p *progress) {
 	require.False(r.t, r.isPaused, "%s was delivered during a pause", p)
+	require.GreaterOrEqual(r.t, r.now, max(r.heldUntil[""], r.heldUntil[p.partition]), "%s was delivered during a hold", p)
 	require.False(r.t, r.code.hasMaxConcurrency && len(r.liveLeases(r.main)) > pairsMaxConcurrency, "%s exceeds max_concurrency", p)
 	require.False(r.t, r.code.hasRateLimit && r.startsThisHour() > pairsPerHour, "%s exceeds rate_limit", p)
 	for _, m := range r.messages() {

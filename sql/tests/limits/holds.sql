@@ -85,7 +85,8 @@ BEGIN
     PERFORM pg_temp.begin(q, '{}', '[{}]');
     PERFORM queen.pause_queue_v1(q), pg_temp.hold(q, 0, 'task', 10);
     ASSERT pg_temp.why(q, 1) LIKE 'paused:%', 'a pause needs a person, so it comes first';
-    PERFORM pg_temp.wait('1 hour'), queen.log_forget_groups_step_v1();
+    PERFORM pg_temp.wait('1 hour');
+    PERFORM queen.log_forget_groups_step_v1();
     PERFORM pg_temp.is(pg_temp.take(q), '', 'the end of a hold does not end a pause');
 
     q := 'rate';
@@ -129,12 +130,14 @@ DO $$
 DECLARE
     q text := 'events';
 BEGIN
-    PERFORM pg_temp.jobs(q, 3), queen.log_subscribe_v1(q, 'other', 'all');
+    PERFORM pg_temp.jobs(q, 3);
+    PERFORM queen.log_subscribe_v1(q, 'other', 'all');
     PERFORM pg_temp.is(pg_temp.claim(q, 1), '0', q);
     PERFORM queen.hold_jobs_v1(pg_temp.partition_id(q), pg_temp.lease_of(q, 0), h, 600000, 'g') FROM unnest('{key,task}'::text[]) h;
     PERFORM pg_temp.is(pg_temp.claim(q, 1) || pg_temp.pop(q, 1, p_auto_ack => true), '', 'every kind of pop');
     PERFORM pg_temp.is((SELECT count(*) FROM queen.pop_v2(q, 10, 'other')), 3, 'another group');
-    PERFORM queen.delete_consumer_group_v1('g'), queen.log_subscribe_v1(q, 'g', 'all');
+    PERFORM queen.delete_consumer_group_v1('g');
+    PERFORM queen.log_subscribe_v1(q, 'g', 'all');
     PERFORM pg_temp.is(pg_temp.pop(q, 10), '0 1 2', 'a new group of the same name');
 END $$;
 
@@ -174,10 +177,12 @@ BEGIN
     PERFORM pg_temp.is(pg_temp.take(q), '1', q);
     PERFORM pg_temp.hold(q, 0, 'key', 10), pg_temp.hold(q, 1, 'key', 60), pg_temp.end_job(q, 0), pg_temp.end_job(q, 1);
     PERFORM pg_temp.enqueue(q, 2, '[{"partition": "a"}, {"partition": "b"}]');
-    PERFORM pg_temp.wait('30 minutes'), queen.log_forget_groups_step_v1();
+    PERFORM pg_temp.wait('30 minutes');
+    PERFORM queen.log_forget_groups_step_v1();
     PERFORM pg_temp.is((SELECT count(*) FROM queen.held_partitions), 1, 'one hold is left');
     PERFORM pg_temp.is(pg_temp.run_all(q), '2', 'the longer hold stays');
-    PERFORM pg_temp.wait('32 minutes'), queen.log_forget_groups_step_v1();
+    PERFORM pg_temp.wait('32 minutes');
+    PERFORM queen.log_forget_groups_step_v1();
     ASSERT NOT EXISTS (SELECT FROM queen.held_groups) AND NOT EXISTS (SELECT FROM queen.log_consumers c WHERE c.may_be_held);
     ASSERT (SELECT NOT x.has_controls FROM queen.queues x WHERE x.name = q), 'the short paths apply again';
     PERFORM pg_temp.is(pg_temp.take(q), '3', q);

@@ -332,7 +332,7 @@ func (s scenario) isInSample(language int) bool {
 func allScenarios() []scenario {
 	return slices.Concat(scenarios, slotScenarios, leaseScenarios, deliveryScenarios, inputScenarios, handlerScenarios, transactionScenarios,
 		controlScenarios, proxyScenarios, blameScenarios, supervisorScenarios, bytesScenarios, unorderedScenarios, rotationScenarios, conflationScenarios,
-		cancelScenarios, leaseAgeScenarios, sharedPushScenarios, queryScenarios, serverScenarios)
+		cancelScenarios, leaseAgeScenarios, sharedPushScenarios, queryScenarios, serverScenarios, holdScenarios)
 }
 
 func runScenarios(t *testing.T, of tier, selects selection) {

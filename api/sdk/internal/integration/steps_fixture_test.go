@@ -69,6 +69,7 @@ func runStepScenarios(t *testing.T, workers []language, selects selection) {
 			var cases errgroup.Group // they wait for most of their time, so t.Parallel would allow too few at once
 			cases.SetLimit(12)
 			for _, scenario := range slices.Concat(hookScenarios, childScenarios, stepScenarios, stepErrorScenarios, stepTransactionScenarios, signalScenarios,
+				stepHoldScenarios,
 				redriveScenarios, patchScenarios, stepFeatureScenarios, sharedCallScenarios, misuseScenarios()) {
 				if !selects(scenario.name, l) {
 					continue

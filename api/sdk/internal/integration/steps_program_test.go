@@ -196,6 +196,10 @@ func (r scriptRun) execute(ctx context.Context, c op) (any, error) {
 		return func() {}, nil
 	case "fail":
 		return nil, errors.New(c.Value.(string))
+	case "postpone":
+		return nil, regent.Postpone(time.Duration(c.Ms)*time.Millisecond, regent.Hold(c.Value.(string)))
+	case "retryAfter":
+		return nil, regent.RetryAfter(time.Duration(c.Ms)*time.Millisecond, nil, regent.Hold(c.Value.(string)))
 	case "dead":
 		return nil, fmt.Errorf("%w: %v", regent.ErrDead, c.Value)
 	case "try":

@@ -149,6 +149,9 @@ func (cfg workerConfig) handle(ctx context.Context, c *regent.Client, m regent.M
 		return cfg.handleInTransaction(ctx, c, m)
 	}
 	gate := func() error { _, err := os.Stat(cfg.Gate); return err }
+	if words := strings.Fields(m.Value.Do); len(words) == 3 && words[0] == "refused" && gate() != nil {
+		return regent.Postpone(must(time.ParseDuration(words[2]+"ms")), regent.Hold(words[1]))
+	}
 	switch m.Value.Do {
 	case "fail":
 		return gate()

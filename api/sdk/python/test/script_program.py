@@ -19,7 +19,18 @@ import psycopg
 from programs import Config, done, say
 
 import regent
-from regent import AsyncRegent, Cancellation, DeadLetter, Delivery, Failure, Message, Outgoing, Postpone, RegentError
+from regent import (
+    AsyncRegent,
+    Cancellation,
+    DeadLetter,
+    Delivery,
+    Failure,
+    Message,
+    Outgoing,
+    Postpone,
+    RegentError,
+    RetryAfter,
+)
 
 Call = dict[str, Any]
 KEY_OPTIONS = {"orderBy": "order_by", "oneRunPer": "one_run_per", "partitionBy": "partition_by", "unique": "unique"}
@@ -132,6 +143,10 @@ class Run:
                 return object()
             case "fail":
                 raise OSError(value)
+            case "postpone":
+                raise Postpone(call["ms"] / 1000, hold=value)
+            case "retryAfter":
+                raise RetryAfter(call["ms"] / 1000, hold=value)
             case "dead":
                 raise DeadLetter(value)
             case "try":

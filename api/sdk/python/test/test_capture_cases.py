@@ -60,7 +60,7 @@ class Cases(Case):
             self.calls, self.during = [], list(step.get("during", ()))
             with self.working() if self.captured is None else contextlib.nullcontext():
                 if self.captured is not None:
-                    with contextlib.suppress(OSError):
+                    with contextlib.suppress(OSError, RetryAfter):
                         self.captured.run()
                 self.expect(step["states"])
             self.assertEqual(self.calls, step["run"])

@@ -71,6 +71,9 @@ def begin(m: Message) -> None:
             time.time = lambda: time.time_ns() / 1e9 + 86_400
         case "postpone" if not os.path.exists(CONFIG["gate"]):
             raise regent.Postpone(0.02)
+        case action if action.startswith("refused ") and not os.path.exists(CONFIG["gate"]):
+            _, hold, ms = action.split()
+            raise regent.Postpone(int(ms) / 1000, hold=hold)
         case "retry after":
             raise regent.RetryAfter(3600, "busy")
         case "crash":

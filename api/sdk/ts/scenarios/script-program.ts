@@ -1,7 +1,7 @@
 // The application of steps_program_test.go.
 import type { Pool, PoolClient } from 'pg';
 import {
-  ChildFailed, ChildTimeout, DeadLetter, Postpone, Regent, RegentError, SignalTimeout, StepFailed,
+  ChildFailed, ChildTimeout, DeadLetter, Postpone, Regent, RegentError, RetryAfter, SignalTimeout, StepFailed,
   type Cancellation, type Failure, type HandlerMiddleware, type Priority, type PushMiddleware, type StepMessage, type Task, type TaskChild, type TaskChildren,
   type TaskSpawner,
 } from '../src/index.js';
@@ -81,6 +81,8 @@ async function execute(run: Run, call: Call): Promise<unknown> {
     case 'time': return new Date(0);
     case 'unencodable': return { toJSON: () => { throw new TypeError('it has no JSON form'); } };
     case 'fail': throw new Error(value as string);
+    case 'postpone': throw new Postpone(ms!, { hold: value as 'task' });
+    case 'retryAfter': throw new RetryAfter(ms!, 'busy', { hold: value as 'task' });
     case 'dead': throw new DeadLetter(value as string);
     case 'try': return attempt(run, call);
     case 'patched': return branch(run, call);

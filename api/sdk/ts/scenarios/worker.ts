@@ -57,6 +57,8 @@ const handle: ConsumeHandler<Job> = async (message) => {
   if (value.do === 'headers') print('via', message.headers?.via ?? '-');
   if (value.do === 'block') Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1300);
   if (value.do === 'postpone' && !existsSync(config.gate)) throw new Postpone(20);
+  const [, hold, holdMs] = /^refused (task|key) (\d+)$/.exec(value.do) ?? [];
+  if (hold && !existsSync(config.gate)) throw new Postpone(Number(holdMs), { hold: hold as 'task' | 'key' });
   if (value.do === 'retry after') throw new RetryAfter(3_600_000, 'busy');
   while (value.do === 'ignore' && !existsSync(config.gate)) await sleep(10);
   if (value.do === 'suspend') await suspend();

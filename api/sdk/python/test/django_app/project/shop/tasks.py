@@ -87,6 +87,8 @@ def flaky(context: Any, failures: int) -> list[Any]:
 def special(how: str) -> object:
     if how == "postpone":
         raise Postpone(3600)
+    if how == "hold":
+        raise Postpone(3600, hold="task")
     if how == "exit":
         raise SystemExit(3)
     if how == "dead":

@@ -203,6 +203,23 @@ class Results(TestCase):
         result.refresh()
         self.assertEqual((result.status, result.errors), ("READY", []))
 
+    def test_a_hold_lasts_until_a_scheduled_run(self) -> None:
+        special.enqueue("hold")
+        self.assertEqual(run_tasks(), 0)
+        echo.using(queue_name="retried").enqueue(1)
+        self.assertEqual(run_tasks(), 0)
+        self.assertEqual(run_tasks(scheduled=True), 1)
+
+    def test_a_hold_under_capture(self) -> None:
+        with capture(regent) as jobs:
+            special.enqueue("hold")
+            echo.using(queue_name="retried").enqueue(1)
+            self.assertEqual((jobs.run(), jobs.run()), (0, 0))
+            job_of_hold, other = jobs
+            regent.job(job_of_hold.reference).cancel()
+            self.assertEqual((jobs.run(), other.state), (0, "pending"))
+            self.assertEqual(jobs.run(scheduled=True), 1)
+
     def test_priorities(self) -> None:
         results = [note.using(priority=priority).enqueue(str(priority)) for priority in (-100, 0, 1)]
         self.assertEqual([note.get_result(result.id).task.priority for result in results], [-100, 0, 1])

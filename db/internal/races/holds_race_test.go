@@ -1,0 +1,56 @@
+package races
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/db/internal/enginetest"
+)
+
+func holdFor(hold, ms string) string {
+	return `SELECT queen.hold_jobs_v1(partition_id, worker_id, '` + hold + `', ` + ms + `, 'g') > now() + '59 minutes'
+		FROM queen.log_consumers WHERE worker_id IS NOT NULL`
+}
+
+const (
+	endHolds    = `UPDATE queen.held_groups SET held_until = held_until - interval '1 day'; UPDATE queen.held_partitions SET held_until = 'epoch'`
+	forgetHolds = `SELECT queen.log_forget_groups_step_v1()`
+)
+
+func TestConcurrentHoldsKeepTheLonger(t *testing.T) {
+	for _, hold := range []string{"task", "key"} {
+		t.Run(hold, func(t *testing.T) {
+			r := enginetest.NewRace(t, fillFour, register, popOne)
+			r.A.Exec(t, enginetest.Begin)
+			r.A.Exec(t, holdFor(hold, "3600000"))
+			r.B.Blocks(t, holdFor(hold, "1"))
+			r.A.Exec(t, enginetest.Commit)
+			require.NoError(t, r.B.Wait(t))
+			r.Wants(r.B, holdFor(hold, "1"), "t")
+		})
+	}
+}
+
+func TestMaintenanceKeepsAHoldThatIsBeingRenewed(t *testing.T) {
+	r := enginetest.NewRace(t, fillFour, register, popOne, holdFor("key", "1"), holdFor("task", "1"), endHolds)
+	r.A.Exec(t, enginetest.Begin)
+	r.A.Exec(t, holdFor("task", "3600000"))
+	r.B.Exec(t, forgetHolds)
+	r.A.Exec(t, enginetest.Commit)
+	r.B.Exec(t, forgetHolds)
+	r.B.Exec(t, enginetest.PopWide)
+	require.Empty(t, r.B.Rows())
+}
+
+func TestLockedCursorDelaysNeitherLiftingNorMaintenance(t *testing.T) {
+	r := enginetest.NewRace(t, fillFour, register, popOne, holdFor("key", "3600000"))
+	r.A.Exec(t, enginetest.Begin)
+	r.A.Exec(t, `SELECT FROM queen.log_consumers FOR UPDATE`)
+	r.B.Exec(t, `SELECT queen.resume_queue_v1('q')`)
+	r.Exec(endHolds)
+	r.B.Exec(t, forgetHolds)
+	r.A.Exec(t, enginetest.Commit)
+	r.B.Exec(t, forgetHolds)
+	r.Wants(r.B, `SELECT count(*) + (SELECT count(*) FROM queen.held_groups) FROM queen.log_consumers WHERE may_be_held`, "0")
+}
