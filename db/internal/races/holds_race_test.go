@@ -24,10 +24,10 @@ func TestConcurrentHoldsKeepTheLonger(t *testing.T) {
 			r := enginetest.NewRace(t, fillFour, register, popOne)
 			r.A.Exec(t, enginetest.Begin)
 			r.A.Exec(t, holdFor(hold, "3600000"))
-			r.B.Blocks(t, holdFor(hold, "1"))
+			r.Blocked(r.B, holdFor(hold, "1"))
 			r.A.Exec(t, enginetest.Commit)
-			require.NoError(t, r.B.Wait(t))
-			r.Wants(r.B, holdFor(hold, "1"), "t")
+			r.Done(r.B)
+			r.Got(r.B, true)
 		})
 	}
 }
@@ -52,5 +52,5 @@ func TestLockedCursorDelaysNeitherLiftingNorMaintenance(t *testing.T) {
 	r.B.Exec(t, forgetHolds)
 	r.A.Exec(t, enginetest.Commit)
 	r.B.Exec(t, forgetHolds)
-	r.Wants(r.B, `SELECT count(*) + (SELECT count(*) FROM queen.held_groups) FROM queen.log_consumers WHERE may_be_held`, "0")
+	r.Wants(r.B, `SELECT count(*) + (SELECT count(*) FROM queen.held_groups) FROM queen.log_consumers WHERE may_be_held`, int64(0))
 }

@@ -1,6 +1,7 @@
 package integration
 
 import (
+	"encoding/json"
 	"fmt"
 	"testing"
 	"time"
@@ -10,6 +11,12 @@ import (
 	"regent.local/regent/api/internal/apitest"
 	"regent.local/regent/api/wire"
 )
+
+func postHold(ts *apitest.Server, request any) apitest.Response {
+	body, err := json.Marshal(request)
+	require.NoError(ts.T, err)
+	return ts.Post("/api/v1/holds", string(body))
+}
 
 // The timeout ends before the periodic listing, so only the end of the hold can wake the pop.
 func TestEndOfAHoldWakesPopsOnEveryServer(t *testing.T) {
@@ -23,11 +30,11 @@ func TestEndOfAHoldWakesPopsOnEveryServer(t *testing.T) {
 				startListing(ts, queue)
 				setter.Fill(queue, 1, 2)
 				first := setter.Pop(queue, apitest.GroupG+"batch=1&wait=true&timeout=9000")
-				request := wire.HoldRequest{PartitionID: first.Messages[0].PartitionID.String(), LeaseID: first.LeaseID, ConsumerGroup: new("g"), Hold: hold, DelayMs: 1000}
+				request := wire.HoldRequest{PartitionID: first.Messages[0].PartitionID, LeaseID: first.LeaseID, ConsumerGroup: new("g"), Hold: hold, DelayMs: 1000}
 				if isLifted {
 					request.DelayMs = time.Hour.Milliseconds()
 				}
-				earliest := apitest.DecodeOK[wire.HoldResponse](t, setter.Post("/api/v1/holds", request)).HeldUntil
+				earliest := apitest.DecodeOK[wire.HoldResponse](t, postHold(setter, request)).HeldUntil
 				setter.AckAll(first, "completed")
 
 				waiting := ts.PopLater("/api/v1/pop/queue/" + queue + "?" + apitest.GroupG + "batch=1&wait=true&timeout=9000")
@@ -58,7 +65,7 @@ func TestHoldRequestsNameTheInvalidField(t *testing.T) {
 	}{{"hold", "queue", 400}, {"hold", "\x00", 400}, {"delayMs", -1, 400}, {"delayMs", 1 << 62, 400}, {"partitionId", "p", 400}, {"leaseId", "lost", 409}} {
 		body := map[string]any{"partitionId": popped.Messages[0].PartitionID, "leaseId": popped.LeaseID, "consumerGroup": "g", "hold": "task", "delayMs": 60000}
 		body[c.member] = c.value
-		got := ts.Post("/api/v1/holds", body)
+		got := postHold(ts, body)
 		require.Equal(t, c.status, got.Status, "%s", got.Body)
 		require.Contains(t, string(got.Body), c.member)
 	}
