@@ -10,6 +10,7 @@ import (
 func TestHoldsAreExplainedAndLifted(t *testing.T) {
 	s := newSite(t)
 	const task, pop = "task?queue=hooks", `SELECT count(*) FROM queen.pop_v2('hooks', 10)`
+	s.sql(`SELECT queen.define_job_queue_v1('hooks', '{"ordered": false}')`)
 	s.sql(`SELECT queen.enqueue_many_v2('hooks', '{1}', '{"partition": "acme"}')`)
 	s.call("stats/refresh", object{})
 	require.NotContains(t, s.text(task), "Lift holds")

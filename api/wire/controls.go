@@ -26,7 +26,7 @@ type GroupControls struct {
 	PartitionConcurrency *int32     `json:"partitionConcurrency" required:"false" nullable:"true" doc:"Leases that one partition of an unordered queue may have at once; null for no limit." example:"2"`
 	PartitionRate        *RateLimit `json:"partitionRate" required:"false" doc:"The limit for each partition; null for none."`
 
-	Holds *Holds `json:"holds,omitempty" doc:"Absent unless the group has a hold, or has recently had one."`
+	Holds *Holds `json:"holds,omitempty" doc:"Absent or null unless the group has a hold, or has recently had one."`
 }
 
 // GroupControlsRequest changes the controls of a group. An absent member is kept, and null resets it.

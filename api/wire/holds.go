@@ -18,8 +18,10 @@ type HoldResponse struct {
 
 // Holds describes the holds that the jobs of a group have set.
 type Holds struct {
+	_ struct{} `nullable:"true"`
+
 	LastSetAt      time.Time       `json:"lastSetAt" doc:"When a hold was last requested. If it changes, a worker releases the messages that it has not started."`
-	Until          *time.Time      `json:"until,omitempty" doc:"The end of the hold on all partitions. Absent if there is none."`
+	Until          *time.Time      `json:"until" nullable:"true" doc:"The end of the hold on all partitions; null if there is none."`
 	PartitionCount int64           `json:"partitionCount" doc:"The partitions that have a hold of their own. At most 1000 are counted."`
 	Partitions     []HeldPartition `json:"partitions" doc:"The ten of them whose holds end last."`
 }

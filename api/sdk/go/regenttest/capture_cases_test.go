@@ -96,7 +96,7 @@ func (c *captureCase) apply(s captureStep) {
 	case s.Cancel != nil:
 		must(c.jobs[*s.Cancel].Cancel(c.Context()))
 	case s.Run != nil:
-		c.calls, c.during = nil, s.During
+		c.calls, c.during = []string{}, s.During
 		c.captured.RunWith(c.T, regenttest.RunOptions{OnError: func(error) {}}, c.task)
 		require.Equal(c, s.Run, c.calls)
 	}

@@ -15,7 +15,7 @@ LANGUAGE sql IMMUTABLE AS $$
         ('frequent_calls',
             '{plan_cache_mode=force_generic_plan, enable_seqscan=off, enable_bitmapscan=off, jit=off}', ARRAY[
             '_alert_watchers', '_arrivals_since', '_follow_ended_timer', '_follow_fired', '_follow_redrives', '_forget_endings', '_forget_job_ids',
-            '_forget_journals', '_forget_held_partitions', '_holder_state', '_holds_document', '_lift_holds', '_move_all_arrivals', '_push_and_ack', '_request_cancel_hooks', '_run_bulk_action', '_select_jobs',
+            '_forget_journals', '_holder_state', '_move_all_arrivals', '_push_and_ack', '_request_cancel_hooks', '_run_bulk_action', '_select_jobs',
             '_states', 'ack_lease_v1', 'ack_offset_v1', 'ack_v1', 'adopt_task_v1', 'begin_step_v1', 'cancel_job_v2',
             'cancel_timer_v1', 'check_unencrypted_v1', 'count_task_jobs_v1', 'dead_letter_message_v1', 'delete_consumer_group_v1',
             'delete_schedule_v1', 'describe_job_v1', 'detach_task_v1', 'enqueue_many_v1', 'enqueue_many_v2', 'explain_job_v1',
@@ -69,12 +69,12 @@ LANGUAGE sql IMMUTABLE AS $$
         -- Avoids sequential scans, which look cheap while a table is small. Statistics from a time with one queue
         -- would also make the planner scan all partitions for each queue.
         ('indexes', '{enable_seqscan=off}', ARRAY[
-            '_apply_cancellation', '_changed_logs', '_configure_order', '_count_canceled', '_count_caught', '_count_open',
+            '_apply_cancellation', '_changed_logs', '_configure_order', '_count_canceled', '_count_caught', '_count_held_partitions', '_count_open',
             '_count_open_backlog', '_count_range', '_count_retrying', '_count_unarchived', '_count_written', '_dead_letter_page', '_doctor_spread',
-            '_estimate_retrying', '_first_open', '_forget_canceled_timers', '_forget_jobs', '_forget_references',
-            '_forget_unique_keys', '_has_open_lease', '_has_ranges', '_hash_row_versions', '_is_canceled', '_is_wide',
-            '_kv_execute', '_lag_limit', '_limited_until', '_matching_offsets', '_matching_partitions', '_measure_kv_usage',
-            '_message_states', '_newest_partitions', '_open_cursor', '_partition_counts', '_push', '_queue_totals',
+            '_estimate_retrying', '_first_open', '_forget_canceled_timers', '_forget_held_partitions', '_forget_jobs', '_forget_references',
+            '_forget_unique_keys', '_has_open_lease', '_has_ranges', '_hash_row_versions', '_holds_document', '_is_canceled', '_is_wide',
+            '_kv_execute', '_lag_limit', '_lift_holds', '_limited_until', '_matching_offsets', '_matching_partitions', '_measure_kv_usage',
+            '_message_states', '_newest_partitions', '_open_cursor', '_partition_counts', '_partition_held_until', '_push', '_queue_totals',
             '_queues_with_new_dead_letters', '_ranges', '_ranked_ranges', '_refresh_range', '_sample_partitions',
             '_searched_partitions', '_stalled_since', '_store_partition_controls', '_unfinished_partitions', '_watermark_since',
             'continue_group_reset_v1', 'count_jobs_v1', 'enqueue_v2', 'get_message_v1', 'get_partition_liveness_v1',

@@ -109,4 +109,4 @@ class Controls:
             return _Limits() if rejected(error) else None
         names = ("maxConcurrency", "rateLimit", "partitionConcurrency", "partitionRate")
         limits = _Limits(read["paused"] or read["queuePaused"], *map(read.get, names))
-        return limits._replace(last_hold=read.get("holds", {}).get("lastSetAt"))
+        return limits._replace(last_hold=(read.get("holds") or {}).get("lastSetAt"))
