@@ -2652,7 +2652,7 @@ components:
           type: string
         holds:
           $ref: "#/components/schemas/Holds"
-          description: Absent unless the group has a hold, or has recently had one.
+          description: Absent or null unless the group has a hold, or has recently had one.
         maxConcurrency:
           description: Leases that the group may hold at once; null for no limit.
           examples:
@@ -3065,14 +3065,19 @@ components:
             $ref: "#/components/schemas/HeldPartition"
           type: array
         until:
-          description: The end of the hold on all partitions. Absent if there is none.
+          description: The end of the hold on all partitions; null if there is none.
           format: date-time
-          type: string
+          type:
+            - string
+            - "null"
       required:
         - lastSetAt
+        - until
         - partitionCount
         - partitions
-      type: object
+      type:
+        - object
+        - "null"
     Identity:
       properties:
         accessLevels:

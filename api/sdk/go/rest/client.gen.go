@@ -2865,8 +2865,8 @@ type Holds struct {
 	// Partitions The ten of them whose holds end last.
 	Partitions []HeldPartition `json:"partitions"`
 
-	// Until The end of the hold on all partitions. Absent if there is none.
-	Until *time.Time `json:"until,omitempty"`
+	// Until The end of the hold on all partitions; null if there is none.
+	Until *time.Time `json:"until"`
 }
 
 // Identity defines model for Identity.

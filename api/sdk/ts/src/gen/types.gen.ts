@@ -1658,7 +1658,7 @@ export type FoundJob = {
 export type GroupControls = {
     consumerGroup: string;
     /**
-     * Absent unless the group has a hold, or has recently had one.
+     * Absent or null unless the group has a hold, or has recently had one.
      */
     holds?: Holds;
     /**
@@ -1914,10 +1914,10 @@ export type Holds = {
      */
     partitions: Array<HeldPartition>;
     /**
-     * The end of the hold on all partitions. Absent if there is none.
+     * The end of the hold on all partitions; null if there is none.
      */
-    until?: string;
-};
+    until: string | null;
+} | null;
 
 export type Identity = {
     /**

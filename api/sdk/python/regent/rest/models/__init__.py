@@ -108,7 +108,7 @@ lazy from .health_status import HealthStatus
 lazy from .held_partition import HeldPartition
 lazy from .hold_request import HoldRequest
 lazy from .hold_response import HoldResponse
-lazy from .holds import Holds
+lazy from .holds_type_0 import HoldsType0
 lazy from .identity import Identity
 lazy from .job import Job
 lazy from .job_awaiting import JobAwaiting
@@ -552,7 +552,7 @@ __all__ = (
     "HeldPartition",
     "HoldRequest",
     "HoldResponse",
-    "Holds",
+    "HoldsType0",
     "Identity",
     "Job",
     "JobAwaiting",

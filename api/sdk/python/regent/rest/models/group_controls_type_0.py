@@ -10,7 +10,7 @@ from attrs import field as _attrs_field
 from ..types import UNSET, Unset
 
 if TYPE_CHECKING:
-    from ..models.holds import Holds
+    from ..models.holds_type_0 import HoldsType0
     from ..models.rate_limit_type_0 import RateLimitType0
 
 
@@ -29,7 +29,7 @@ class GroupControlsType0:
         queue_paused (bool): Whether the whole queue is paused.
         rate_limit (None | RateLimitType0):
         subscribed (bool): Whether the group has popped from the queue. Controls can be set before that.
-        holds (Holds | Unset):
+        holds (HoldsType0 | None | Unset):
         partition_concurrency (int | None | Unset): Leases that one partition of an unordered queue may have at once;
             null for no limit.
         partition_rate (None | RateLimitType0 | Unset):
@@ -43,12 +43,13 @@ class GroupControlsType0:
     queue_paused: bool
     rate_limit: None | RateLimitType0
     subscribed: bool
-    holds: Holds | Unset = UNSET
+    holds: HoldsType0 | None | Unset = UNSET
     partition_concurrency: int | None | Unset = UNSET
     partition_rate: None | RateLimitType0 | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
+        from ..models.holds_type_0 import HoldsType0
         from ..models.rate_limit_type_0 import RateLimitType0
 
         consumer_group = self.consumer_group
@@ -76,9 +77,13 @@ class GroupControlsType0:
 
         subscribed = self.subscribed
 
-        holds: dict[str, Any] | Unset = UNSET
-        if not isinstance(self.holds, Unset):
+        holds: dict[str, Any] | None | Unset
+        if isinstance(self.holds, Unset):
+            holds = UNSET
+        elif isinstance(self.holds, HoldsType0):
             holds = self.holds.to_dict()
+        else:
+            holds = self.holds
 
         partition_concurrency: int | None | Unset
         if isinstance(self.partition_concurrency, Unset):
@@ -119,7 +124,7 @@ class GroupControlsType0:
 
     @classmethod
     def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
-        from ..models.holds import Holds
+        from ..models.holds_type_0 import HoldsType0
         from ..models.rate_limit_type_0 import RateLimitType0
 
         d = dict(src_dict)
@@ -170,12 +175,22 @@ class GroupControlsType0:
 
         subscribed = d.pop("subscribed")
 
-        _holds = d.pop("holds", UNSET)
-        holds: Holds | Unset
-        if isinstance(_holds, Unset):
-            holds = UNSET
-        else:
-            holds = Holds.from_dict(_holds)
+        def _parse_holds(data: object) -> HoldsType0 | None | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            try:
+                if not isinstance(data, dict):
+                    raise TypeError()
+                componentsschemas_holds_type_0 = HoldsType0.from_dict(data)
+
+                return componentsschemas_holds_type_0
+            except TypeError, ValueError, AttributeError, KeyError:
+                pass
+            return cast(HoldsType0 | None | Unset, data)
+
+        holds = _parse_holds(d.pop("holds", UNSET))
 
         def _parse_partition_concurrency(data: object) -> int | None | Unset:
             if data is None:

@@ -2,35 +2,33 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, Self, TypeVar
+from typing import TYPE_CHECKING, Any, Self, TypeVar, cast
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
-
-from ..types import UNSET, Unset
 
 if TYPE_CHECKING:
     from ..models.held_partition import HeldPartition
 
 
-T = TypeVar("T", bound="Holds")
+T = TypeVar("T", bound="HoldsType0")
 
 
 @_attrs_define
-class Holds:
+class HoldsType0:
     """
     Attributes:
         last_set_at (datetime.datetime): When a hold was last requested. If it changes, a worker releases the messages
             that it has not started.
         partition_count (int): The partitions that have a hold of their own. At most 1000 are counted.
         partitions (list[HeldPartition]): The ten of them whose holds end last.
-        until (datetime.datetime | Unset): The end of the hold on all partitions. Absent if there is none.
+        until (datetime.datetime | None): The end of the hold on all partitions; null if there is none.
     """
 
     last_set_at: datetime.datetime
     partition_count: int
     partitions: list[HeldPartition]
-    until: datetime.datetime | Unset = UNSET
+    until: datetime.datetime | None
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -43,9 +41,11 @@ class Holds:
             partitions_item = partitions_item_data.to_dict()
             partitions.append(partitions_item)
 
-        until: str | Unset = UNSET
-        if not isinstance(self.until, Unset):
+        until: None | str
+        if isinstance(self.until, datetime.datetime):
             until = self.until.isoformat()
+        else:
+            until = self.until
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -54,10 +54,9 @@ class Holds:
                 "lastSetAt": last_set_at,
                 "partitionCount": partition_count,
                 "partitions": partitions,
+                "until": until,
             }
         )
-        if until is not UNSET:
-            field_dict["until"] = until
 
         return field_dict
 
@@ -77,22 +76,30 @@ class Holds:
 
             partitions.append(partitions_item)
 
-        _until = d.pop("until", UNSET)
-        until: datetime.datetime | Unset
-        if isinstance(_until, Unset):
-            until = UNSET
-        else:
-            until = datetime.datetime.fromisoformat(_until)
+        def _parse_until(data: object) -> datetime.datetime | None:
+            if data is None:
+                return data
+            try:
+                if not isinstance(data, str):
+                    raise TypeError()
+                until_type_0 = datetime.datetime.fromisoformat(data)
 
-        holds = cls(
+                return until_type_0
+            except TypeError, ValueError, AttributeError, KeyError:
+                pass
+            return cast(datetime.datetime | None, data)
+
+        until = _parse_until(d.pop("until"))
+
+        holds_type_0 = cls(
             last_set_at=last_set_at,
             partition_count=partition_count,
             partitions=partitions,
             until=until,
         )
 
-        holds.additional_properties = d
-        return holds
+        holds_type_0.additional_properties = d
+        return holds_type_0
 
     @property
     def additional_keys(self) -> list[str]:
