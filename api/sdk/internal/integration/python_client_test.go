@@ -18,7 +18,7 @@ import (
 )
 
 var pythonTaskTests = []string{"test_tasks", "test_task_failures", "test_task_outputs", "test_task_arguments", "test_task_options", "test_capture", "test_jobs",
-	"test_calls", "test_queries", "test_supplied", "test_decoders", "test_capture_steps", "test_annotations"}
+	"test_calls", "test_queries", "test_supplied", "test_decoders", "test_capture_steps", "test_annotations", "test_holds"}
 
 func TestPythonTasks(t *testing.T) { runPythonTests(t, pythonTaskTests) }
 

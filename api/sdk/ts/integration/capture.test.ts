@@ -215,3 +215,16 @@ for (const { name, task: options, steps } of (JSON.parse(shared) as { cases: { n
     for (const step of steps) await apply(step);
   });
 }
+
+test('the hold of a step lasts until a scheduled run', async () => {
+  const regent = new Regent('http://127.0.0.1:1');
+  using jobs = capture(regent);
+  let calls = 0;
+  const task = regent.task('calls', { steps: true }, (_: number, message) => message.step('call', () => {
+    if (++calls === 1) throw new Postpone(3_600_000, { hold: 'task' });
+  }));
+  for (const n of [1, 2, 3]) await task.enqueue(n);
+  assert.deepEqual([await jobs.run(), await jobs.run(), calls], [0, 0, 1]);
+  assert.equal(await jobs.run({ scheduled: true }), 3);
+  assert.throws(() => new Postpone(1, { hold: 'queue' as 'task' }), /hold must be 'task' or 'key'/);
+});

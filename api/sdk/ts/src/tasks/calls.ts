@@ -5,6 +5,7 @@ import { reference } from '../operations/jobs.js';
 import { ownOutputs, type OwnOutput } from '../operations/output.js';
 import type { WorkerBase } from '../worker/base.js';
 import { singleCalls, type Calls } from '../worker/calls.js';
+import { ownHoldsOf } from '../worker/holds.js';
 import type { JobOutput, Span } from '../worker/lease.js';
 import { deliverOutput, lostOutput } from '../worker/output.js';
 import { stopExcuses } from '../worker/stop.js';
@@ -81,7 +82,7 @@ function stepJob(worker: WorkerBase, span: Span, calls: JournalCalls): StepJob {
     isStopping: () => worker.stopping.signal.aborted,
     isAboutToStop: (error) => stopExcuses(worker, lease, span.attempt, error),
     isLeaseLost: () => lease.hold === 'dropped',
-    setHold: (error) => worker.ownHolds.set(message, error),
+    setHold: (error) => ownHoldsOf(worker).set(message, error),
     mayRetry: (error) => mayRetry(worker.retryOn, error, (failure) => worker.log('retryOn failed', {}, failure)),
     restartAttempts: (lastAttempt) => void ([span.attempt, message.lastAttempt] = [1, lastAttempt]),
     log: (text, step, error) => worker.log(text, { job: message.transactionId, step }, error),

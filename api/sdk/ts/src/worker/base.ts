@@ -6,7 +6,6 @@ import type { Client } from '../gen/client/index.js';
 import type { PoppedMessage, QueueDefinition } from '../gen/types.gen.js';
 import { enqueuedId } from '../operations/jobs.js';
 import { toSettings, type Settings, type WorkerOptions } from './consumer.js';
-import { OwnHolds } from './holds.js';
 import type { IdleTasks } from './idle.js';
 import { log } from './log.js';
 import { ProxyOutage } from './proxy.js';
@@ -24,7 +23,6 @@ export class WorkerBase {
   /** The plain calls of single messages reuse their controllers, because a new signal costs more than the rest of a call. */
   readonly idleControllers: AbortController[] = [];
   readonly options: Settings;
-  readonly ownHolds: OwnHolds = new OwnHolds(this);
   /** Whether the option backoffMs takes precedence over the queue's back-off, which a test does not wait for. */
   overridesBackoff = false;
   definition?: QueueDefinition;

@@ -6,6 +6,7 @@ import { getGroupControls } from '../gen/sdk.gen.js';
 import type { GroupControls } from '../gen/types.gen.js';
 import { QUEUE_MODE } from '../operations/queue.js';
 import type { WorkerBase } from './base.js';
+import { ownHoldsOf, type OwnHolds } from './holds.js';
 import type { Lease } from './lease.js';
 
 /**
@@ -36,8 +37,11 @@ export class Controls {
   private changedAt = -Infinity;
   private outdatedReads = 0;
   private reading?: Promise<void>;
+  private readonly ownHolds: OwnHolds;
 
-  constructor(private readonly worker: WorkerBase) {}
+  constructor(private readonly worker: WorkerBase) {
+    this.ownHolds = ownHoldsOf(worker);
+  }
 
   /** The number of leases that the group's maxConcurrency allows ahead. */
   get share(): number {
@@ -61,7 +65,7 @@ export class Controls {
    * progress, and exceeds the limit by at most one call for each slot.
    */
   permit(lease: Lease, i: number): boolean | undefined {
-    if (this.worker.ownHolds.forbid(lease)) return false;
+    if (this.ownHolds.forbid(lease)) return false;
     const oldest = performance.now() - HOLD_MS;
     if (lease.granted > oldest) return true;
     if (this.readAt <= oldest) return undefined;

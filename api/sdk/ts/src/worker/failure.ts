@@ -2,6 +2,7 @@ import { DeadLetter, errorText, stackText } from '../core/errors.js';
 import { delayMember, delayMs, HandlerTimeout, Postpone, RetryAfter } from '../core/outcome.js';
 import type { AckItem } from '../gen/types.gen.js';
 import type { WorkerBase } from './base.js';
+import { ownHoldsOf } from './holds.js';
 import type { Span } from './lease.js';
 import { stopExcuses } from './stop.js';
 import { mayRetry, refusalDelayMs } from './task-failure.js';
@@ -16,7 +17,7 @@ export class Repeat extends Error {}
 export async function failureAcks(worker: WorkerBase, span: Span, error: unknown): Promise<AckItem[]> {
   const { lease, start, end } = span;
   // A step has set its hold when it failed.
-  if (!span.stepRetry) await worker.ownHolds.set(lease.messages[start], error);
+  if (!span.stepRetry) await ownHoldsOf(worker).set(lease.messages[start], error);
   const first = { ...lease.ack(start, 'retry'), ...(await decide(worker, span, error)) };
   // The lease time lets the process end before the message is delivered again.
   if (lease.call === 'outlived') first.retryAfterMs = delayMs({ delayMs: worker.options.leaseSeconds * 1000 });

@@ -14,6 +14,13 @@ const REQUEST_TIMEOUT_MS = 10_000;
 const REMEMBERED_MS = 5000;
 const WHOLE_TASK = '';
 
+const ofWorkers = new WeakMap<WorkerBase, OwnHolds>();
+
+export function ownHoldsOf(worker: WorkerBase): OwnHolds {
+  if (!ofWorkers.has(worker)) ofWorkers.set(worker, new OwnHolds(worker));
+  return ofWorkers.get(worker)!;
+}
+
 /** Sets the holds that handlers ask for, and keeps a worker from starting the leases that it has taken before. */
 export class OwnHolds {
   /** For each partition, the time by which the server had its hold. */
