@@ -75,6 +75,10 @@ func (c *captureCase) handle(_ context.Context, m regent.Message[string]) (strin
 	switch {
 	case strings.Contains(m.Value, "fail"):
 		return "", errors.New(m.Value)
+	case strings.Contains(m.Value, "hold-task"):
+		return "", regent.Postpone(time.Hour, regent.HoldTask)
+	case strings.Contains(m.Value, "hold-key"):
+		return "", regent.RetryAfter(time.Hour, nil, regent.HoldKey)
 	case strings.Contains(m.Value, "postpone"):
 		return "", regent.Postpone(time.Hour)
 	}
@@ -92,7 +96,7 @@ func (c *captureCase) apply(s captureStep) {
 	case s.Cancel != nil:
 		must(c.jobs[*s.Cancel].Cancel(c.Context()))
 	case s.Run != nil:
-		c.calls, c.during = nil, s.During
+		c.calls, c.during = []string{}, s.During
 		c.captured.RunWith(c.T, regenttest.RunOptions{OnError: func(error) {}}, c.task)
 		require.Equal(c, s.Run, c.calls)
 	}

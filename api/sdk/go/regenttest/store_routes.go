@@ -70,6 +70,9 @@ func (s *store) respond(r *http.Request) (status int, body any) {
 	if path == "emitted" {
 		return s.answerEmit(r)
 	}
+	if path == "holds" {
+		return s.answerHold(r)
+	}
 	if path == "outputs" || path == "progress" {
 		return s.setValue(r)
 	}
