@@ -25,7 +25,7 @@ func TestAStopEndsThePopsOfItsConsumerOnEveryServer(t *testing.T) {
 	one.WaitForWaiters(2)
 	two.WaitForWaiters(1)
 
-	one.WithHeader("x-queen-tenant", apitest.TenantB).Post(stopPath(other), `{}`)
+	one.WithHeader("x-queen-tenant", apitest.TenantB).Do(http.MethodPost, stopPath(other), `{}`)
 	require.Equal(t, http.StatusNoContent, one.Post(stopPath(stopping), `{}`).Status)
 	require.Equal(t, []int{http.StatusNoContent, http.StatusNoContent}, []int{(<-here).Status, (<-there).Status})
 
@@ -47,7 +47,7 @@ func TestAStopReleasesOnlyThePopsThatWereLost(t *testing.T) {
 			got := one.Pop(queue, fmt.Sprintf("leases=5&unorderedBatch=2&consumerId=%s&popNumber=%d", id, number))
 			require.Len(t, got.Messages, 2)
 		}
-		two.Post(stopPath(id), `{"lost":[2]}`)
+		two.Do(http.MethodPost, stopPath(id), `{"lost":[2]}`)
 		var payloads []string
 		for len(payloads) < 2 {
 			got := two.Pop(queue, "wait=true&timeout=60000&leases=5&unorderedBatch=1")
@@ -55,7 +55,7 @@ func TestAStopReleasesOnlyThePopsThatWereLost(t *testing.T) {
 			require.Equal(t, 1, got.Messages[0].DeliveryAttempt)
 		}
 		require.Equal(t, []string{"2", "2"}, payloads)
-		one.Post(stopPath(id), `{"lost":[2]}`)
+		one.Do(http.MethodPost, stopPath(id), `{"lost":[2]}`)
 		one.PopNothing(queue, "")
 	}
 }
@@ -67,7 +67,7 @@ func TestAPopThatIsGivenUpWhileItRunsReleasesItsLeases(t *testing.T) {
 	resume := ts.Consumer.SuspendPops()
 	late := ts.PopLater("/api/v1/pop/queue/q?popNumber=1&consumerId=" + id.String())
 	ts.Await("the pop is in line", func() bool { queued, _ := ts.Consumer.QueuedPops(); return queued == 1 })
-	ts.Post(stopPath(id), `{"lost":[1]}`)
+	ts.Do(http.MethodPost, stopPath(id), `{"lost":[1]}`)
 	resume()
 	require.Equal(t, http.StatusNoContent, (<-late).Status)
 	require.Equal(t, 1, ts.Pop("q", "").Messages[0].DeliveryAttempt)

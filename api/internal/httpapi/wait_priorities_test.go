@@ -42,7 +42,7 @@ func TestWaitForPrioritiesNamesATaskWithAMoreUrgentJob(t *testing.T) {
 			ts.Push(fmt.Sprintf(`{"items":[{"queue":%q,"payload":1,"headers":{"regent-priority":%q}}]}`, task, priority))
 		}
 	}
-	take := func(ts *apitest.Server, task string) { ts.Pop(task, "batch=1") }
+	take := func(ts *apitest.Server, task string) { ts.Take(task, "batch=1") }
 	fail := func(ts *apitest.Server, task string) {
 		m := ts.Pop(task, "batch=1").Messages[0]
 		require.True(ts.T, ts.Ack(fmt.Sprintf(`{"partitionId":%q,"leaseId":%q,"transactionId":%q,"status":"failed","retryAfterMs":1500}`,
