@@ -14,6 +14,6 @@ await test('the end of a worker does not interrupt its report, which the removal
       return Promise.resolve(Response.json({}));
     },
   });
-  await report(regent['caller'], () => ({ tasks: [], schedules: [] }), [], () => {}, ended.signal);
+  await report(regent['caller'], () => ({ tasks: [], schedules: [] }), () => {}, ended.signal);
   assert.deepEqual(requests, ['PUT', 'DELETE']);
 });
