@@ -145,7 +145,7 @@ func (d *drain) watch(ctx context.Context, group string) error {
 	for deadline := time.Now().Add(d.GiveUpAfter); ; {
 		time.Sleep(pollInterval)
 		ended := d.ended.Load()
-		partitions, err := depth(ctx, d.client, d.queue, group)
+		partitions, arrivals, err := depth(ctx, d.client, d.queue, group)
 		if err != nil {
 			return err
 		}
@@ -156,6 +156,9 @@ func (d *drain) watch(ctx context.Context, group string) error {
 			if p.Pending > 0 {
 				left = append(left, fmt.Sprintf("partition %q: %d pending, %d leased", p.Partition, p.Pending, p.Processing))
 			}
+		}
+		if arrivals > 0 {
+			left = append(left, fmt.Sprintf("not yet in a partition: %d pending", arrivals))
 		}
 		if len(left) == 0 && running == 0 {
 			return errDrained

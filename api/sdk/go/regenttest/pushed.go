@@ -9,6 +9,7 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+	"time"
 
 	regent "regent.local/regent/api/sdk/go"
 	"regent.local/regent/api/sdk/go/rest"
@@ -16,6 +17,9 @@ import (
 
 // maxShown is the number of messages or partitions that a failure lists.
 const maxShown = 20
+
+// maxArrivalWait is how long Pushed waits for the jobs of committed transactions to enter the log.
+const maxArrivalWait = 30 * time.Second
 
 // StoredMessage is a message in a queue, with its decoded payload.
 type StoredMessage[T any] struct {
@@ -31,7 +35,7 @@ type StoredMessage[T any] struct {
 func Pushed[T any](t testing.TB, c *regent.Client, queue string) (messages []StoredMessage[T]) {
 	t.Helper()
 	ctx := context.WithoutCancel(t.Context()) // which is canceled before the test's cleanup functions
-	partitions, err := depth(ctx, c, queue, queueMode)
+	partitions, err := settledPartitions(ctx, c, queue)
 	if err != nil {
 		t.Fatalf("list the partitions of queue %q: %v", queue, err)
 	}
@@ -109,16 +113,36 @@ func indent(lines []string) string {
 	return strings.Join(append([]string{""}, lines...), "\n  ")
 }
 
-// depth returns a group's backlog in every partition of a queue, which need not exist.
-func depth(ctx context.Context, c *regent.Client, queue, group string) ([]rest.PartitionDepth, error) {
+// depth returns a group's backlog in every partition of a queue, which need not exist, and the number of jobs that are
+// committed but not yet in a partition.
+func depth(ctx context.Context, c *regent.Client, queue, group string) (partitions []rest.PartitionDepth, arrivals int64, err error) {
 	r, err := c.GetQueueDepthWithResponse(ctx, queue, &rest.GetQueueDepthParams{Group: &group})
 	if err != nil || r.JSON404 != nil {
-		return nil, err
+		return nil, 0, err
 	}
 	if r.StatusCode() != http.StatusOK {
-		return nil, regent.Check(r.HTTPResponse, r.Body)
+		return nil, 0, regent.Check(r.HTTPResponse, r.Body)
 	}
-	return r.JSON200.Partitions, nil
+	if approximate := r.JSON200.Approximate; approximate == nil || !*approximate {
+		arrivals = r.JSON200.Pending
+		for _, p := range r.JSON200.Partitions {
+			arrivals -= p.Pending
+		}
+	}
+	return r.JSON200.Partitions, arrivals, nil
+}
+
+// settledPartitions returns the partitions of a queue once the server has moved all its arrivals into them.
+func settledPartitions(ctx context.Context, c *regent.Client, queue string) ([]rest.PartitionDepth, error) {
+	for deadline := time.Now().Add(maxArrivalWait); ; time.Sleep(pollInterval) {
+		partitions, arrivals, err := depth(ctx, c, queue, queueMode)
+		if err != nil || arrivals == 0 {
+			return partitions, err
+		}
+		if time.Now().After(deadline) {
+			return nil, fmt.Errorf("%d jobs are not in a partition after %v", arrivals, maxArrivalWait)
+		}
+	}
 }
 
 func read(ctx context.Context, c *regent.Client, queue, partition string) (records []rest.FetchedRecord, err error) {

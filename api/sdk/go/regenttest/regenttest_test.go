@@ -62,6 +62,30 @@ func TestHelpers(t *testing.T) {
 	}
 	accept := func(context.Context, regent.Message[order]) error { return nil }
 
+	t.Run("a job counts while it is being moved into the log", func(t *testing.T) {
+		conn, err := pgx.Connect(t.Context(), server.DSN)
+		require.NoError(t, err)
+		defer conn.Close(t.Context())
+		_, err = conn.Exec(t.Context(), `SELECT queen.define_job_queue_v1('moved', '{}')`)
+		require.NoError(t, err)
+		duringMove := func(check func()) {
+			_, err := conn.Exec(t.Context(), `BEGIN; SELECT queen.enqueue_v2('moved', '{"number": 1}'); COMMIT;
+				BEGIN; SELECT queen.log_move_arrivals_step_v1()`)
+			require.NoError(t, err)
+			committed := make(chan error)
+			go func() {
+				_, err := conn.Exec(t.Context(), `SELECT pg_sleep(0.3); COMMIT`)
+				committed <- err
+			}()
+			defer func() { require.NoError(t, <-committed) }()
+			check()
+		}
+		duringMove(func() {
+			require.Equal(t, 1, regenttest.Drain(t, c, "moved", regenttest.DrainOptions{Group: "g"}, accept))
+		})
+		duringMove(func() { require.Len(t, regenttest.Pushed[order](t, c, "moved"), 2) })
+	})
+
 	t.Run("Pushed reads everything and consumes nothing", func(t *testing.T) {
 		require.Empty(t, regenttest.Pushed[order](t, c, "read"))
 		push(t, "read", "b", 3)

@@ -93,6 +93,25 @@ class Assertions(unittest.TestCase):
         self.assertEqual(drain(regent, queue, lambda _: None), 3)
         self.assertEqual(pushed(regent, queue), [a, b, c])
 
+    def test_a_job_counts_while_it_is_being_moved_into_the_log(self) -> None:
+        with psycopg.connect(os.environ["DATABASE_URL"], autocommit=True) as connection:
+            connection.execute("SELECT queen.define_job_queue_v1('moved', '{}')")
+
+            def start_move() -> threading.Timer:
+                connection.execute("SELECT queen.enqueue_v2('moved', '1')")
+                connection.execute("BEGIN; SELECT queen.log_move_arrivals_step_v1()")
+                commit = threading.Timer(0.3, connection.execute, ["COMMIT"])
+                commit.start()
+                return commit
+
+            commit = start_move()
+            handled = drain(regent, "moved", lambda _: None, group="g")
+            commit.join()
+            commit = start_move()
+            stored = pushed(regent, "moved")
+            commit.join()
+        self.assertEqual((handled, len(stored)), (1, 2))
+
     def test_pushed_reads_all_pages(self) -> None:
         for start in range(0, 10_500, 3500):
             regent.push(self.id(), *(Item(n, "a") for n in range(start, start + 3500)))

@@ -4,6 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import pg from 'pg';
 import { api, check, HandlerTimeout, Postpone, Regent, Transaction } from 'regent-client';
 import { assertNotPushed, assertPushed, drain, drainBatch, message, pushed } from 'regent-client/testing';
 
@@ -26,6 +27,21 @@ await test('pushed lists all messages in order, and consumes none', async () => 
   assert.deepEqual(messages.filter((m) => m.partition === 'other').map((m) => [m.value, m.transactionId, m.key, m.headers]), [[-1, 'id', 'key', { a: 'b' }]]);
   assert.equal(await drain(regent, queue, () => {}), 2501);
   assert.deepEqual(await pushed(regent, queue), messages);
+});
+
+await test('a job counts while it is being moved into the log', async (t) => {
+  const connection = new pg.Client({ connectionString: process.env.DATABASE_URL });
+  await connection.connect();
+  t.after(() => connection.end());
+  await connection.query("SELECT queen.define_job_queue_v1('moved', '{}')");
+  async function duringMove<T>(call: () => Promise<T>): Promise<T> {
+    await connection.query("SELECT queen.enqueue_v2('moved', '1')");
+    await connection.query('BEGIN; SELECT queen.log_move_arrivals_step_v1()');
+    const [result] = await Promise.all([call(), connection.query('SELECT pg_sleep(0.3); COMMIT')]);
+    return result;
+  }
+  assert.equal(await duringMove(() => drain(regent, 'moved', () => {}, { group: 'g' })), 1);
+  assert.equal((await duringMove(() => pushed(regent, 'moved'))).length, 2);
 });
 
 await test('a queue that does not exist is empty and is not created', async () => {

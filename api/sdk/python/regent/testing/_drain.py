@@ -10,7 +10,7 @@ from collections.abc import Callable, Coroutine, Iterator
 from typing import Any, TypedDict, Unpack, cast, overload
 
 from .. import AsyncRegent, Regent
-from .._core._exchange import Exchange, Request, run, run_async, segment
+from .._core._exchange import Exchange, run, run_async
 from .._core._middleware import Delivery
 from .._core._numbers import check_numbers
 from .._core._outcome import RetryAfter
@@ -19,6 +19,7 @@ from .._core._types import ErrorHook, Handler, Message
 from .._operations import _jobs
 from .._tasks._task import BaseTask
 from ..rest.models.popped_message import PoppedMessage
+from ._backlog import Backlog, read_backlog
 
 _INTERVAL = 0.02  # how often the pending messages are counted, and how long a pop waits
 _SHOWN = 10  # the number of partitions in a failure
@@ -195,28 +196,28 @@ class _Drain:
 
     def _check(self) -> Exchange[None]:
         ended, group = len(self._ended), self._group or "__QUEUE_MODE__"
-        path = f"/api/v1/resources/queues/{segment(self._queue)}/depth"
         try:
             for reference in self._failed_jobs.copy():
                 # The failure may not have been acknowledged yet, or only between the retry and its status.
                 job = yield from _jobs.retry(self._client, reference, group=group)
                 if job.state != "running" and job.run_at is None:
                     self._failed_jobs.remove(reference)
-            depth = yield Request(path, params={"group": group}, repeatable=True, missing_ok=True)
+            backlog = yield from read_backlog(self._queue, group)
         except Exception as error:
             return self._fail(error)
         # A handler that has committed its own ack is no longer pending, but can still push or fail.
         running = len(self._started) - ended
-        left = [p for p in depth["partitions"] if p["pending"]] if depth else []
-        if not left and not running:
+        if not backlog.partitions and not backlog.arrivals and not running:
             self._stop.set()
         elif time.monotonic() >= self._deadline:
-            self._fail(TimeoutError(self._describe(left, running)))
+            self._fail(TimeoutError(self._describe(backlog, running)))
 
-    def _describe(self, left: list[dict[str, Any]], running: int) -> str:
+    def _describe(self, backlog: Backlog, running: int) -> str:
+        left = backlog.partitions
+        pending = backlog.arrivals + sum(p["pending"] for p in left)
         lines = [
             f"queue {self._queue!r} is not drained after {self._limit:g} s "
-            f"(handled: {sum(self._ended)}, pending: {sum(p['pending'] for p in left)}, running handlers: {running})",
+            f"(handled: {sum(self._ended)}, pending: {pending}, running handlers: {running})",
             *(
                 f"  partition {p['partition']!r}: {p['pending']} pending, {p['processing']} leased"
                 for p in left[:_SHOWN]

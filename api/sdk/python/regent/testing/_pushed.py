@@ -1,6 +1,7 @@
 """Reads what has been pushed, without consuming it."""
 
 import json
+import time
 from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import datetime
@@ -9,8 +10,10 @@ from typing import Any
 from .. import Regent
 from .._core._encoding import encode_json, to_text
 from .._core._exchange import Request, run, single
+from ._backlog import read_backlog
 
 _SHOWN = 20  # the number of messages in a failure
+_MAX_ARRIVAL_WAIT = 30  # seconds for the jobs of committed transactions to enter the log
 
 __tracebackhide__ = True  # pytest then points at the test's own line
 
@@ -35,6 +38,7 @@ def pushed(client: Regent, queue: str) -> list[StoredMessage]:
     """
     if not isinstance(client, Regent):
         raise TypeError("client must be a Regent, such as the client of the Server, also in asynchronous tests")
+    _wait_for_arrivals(client, queue)
     return [m for partition in _partitions(client, queue) for m in _read(client, queue, partition)]
 
 
@@ -53,6 +57,14 @@ def assert_not_pushed(client: Regent, queue: str) -> None:
     """Raise AssertionError if the queue has any message."""
     if messages := pushed(client, queue):
         raise AssertionError(f"queue {queue!r} should have no messages; it has {_listing(messages)}")
+
+
+def _wait_for_arrivals(client: Regent, queue: str) -> None:
+    deadline = time.monotonic() + _MAX_ARRIVAL_WAIT
+    while arrivals := run(client, read_backlog(queue)).arrivals:
+        if time.monotonic() >= deadline:
+            raise TimeoutError(f"{arrivals} jobs of queue {queue!r} are not in a partition after {_MAX_ARRIVAL_WAIT} s")
+        time.sleep(0.02)
 
 
 def _entry(client: Regent, path: str, **entry: object) -> Any:

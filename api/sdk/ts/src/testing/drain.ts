@@ -3,15 +3,12 @@ import { sleep } from '../core/retry.js';
 import type { SchemaOptions } from '../core/schema.js';
 import type { Duration } from '../core/time.js';
 import { settlesWithin } from '../core/waiting.js';
-import { getQueueDepth } from '../gen/sdk.gen.js';
-import type { PartitionDepth } from '../gen/types.gen.js';
 import type { Regent } from '../index.js';
-import { QUEUE_MODE } from '../operations/queue.js';
 import { registrationOf, type AnyTask } from '../tasks/task.js';
 import { batchCalls, singleCalls, type Calls } from '../worker/calls.js';
 import type { BatchHandler, ConsumeHandler, WorkerOptions } from '../worker/consumer.js';
 import { Worker } from '../worker/worker.js';
-import { ignoreMissing } from './missing.js';
+import { readBacklog, type Backlog } from './backlog.js';
 
 /** The options of consume, with no back-off by default. With onError, a handler's error does not end the call. */
 export interface DrainOptions extends Omit<WorkerOptions, 'signal'> {
@@ -68,7 +65,7 @@ class Drain {
 
   async run(): Promise<number> {
     // A handler that has committed its own ack can still push after the backlog was seen to be empty.
-    for (let worker = this.newWorker(); (await this.backlog()).length > 0; worker = this.newWorker()) await this.consume(worker);
+    for (let worker = this.newWorker(); !(await this.backlog()).isEmpty; worker = this.newWorker()) await this.consume(worker);
     return this.handled;
   }
 
@@ -99,7 +96,7 @@ class Drain {
     try {
       while (!ended) {
         const left = await this.backlog();
-        if (left.length === 0) worker.stopping.abort();
+        if (left.isEmpty) worker.stopping.abort();
         if (!ended && performance.now() >= this.deadline) throw worker.failure ? worker.failure.error : this.timeout(left);
         await Promise.race([settled, sleep(POLL_MS)]);
       }
@@ -112,17 +109,15 @@ class Drain {
     await running;
   }
 
-  /** Returns the partitions in which the group has pending messages. */
-  private async backlog(): Promise<PartitionDepth[]> {
-    const request = { path: { queue: this.queue }, query: { group: this.options.group || QUEUE_MODE } };
-    const depth = await this.regent['caller'].read((client) => getQueueDepth({ client, ...request })).catch(ignoreMissing);
-    return depth?.partitions.filter((p) => p.pending > 0) ?? [];
+  private backlog(): Promise<Backlog> {
+    return readBacklog(this.regent, this.queue, this.options.group);
   }
 
-  private timeout(left: PartitionDepth[]): Error {
+  private timeout({ partitions: left, arrivals, isEmpty }: Backlog): Error {
     const lines = left.slice(0, MAX_LISTED).map((p) => `partition ${JSON.stringify(p.partition)} has ${p.pending} pending, ${p.processing} of them leased`);
     if (left.length > MAX_LISTED) lines.push(`and ${left.length - MAX_LISTED} more partitions`);
-    if (left.length === 0) lines.push('nothing is pending, but the worker has not stopped');
+    if (arrivals > 0) lines.push(`${arrivals} jobs are not yet in a partition`);
+    if (isEmpty) lines.push('nothing is pending, but the worker has not stopped');
     else if (this.hasSteps) lines.push('a job that sleeps or waits is pending until its wait ends; capture can skip sleeps and timeouts');
     const summary = `queue ${JSON.stringify(this.queue)} was not drained after ${this.giveUpAfterMs} ms, with ${this.handled} messages handled:`;
     return new Error([summary, ...lines].join('\n  '));

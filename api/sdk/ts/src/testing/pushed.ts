@@ -1,9 +1,11 @@
 import { AssertionError } from 'node:assert';
 import { isDeepStrictEqual } from 'node:util';
 import { encodeValue, toText } from '../core/encoding.js';
+import { sleep } from '../core/retry.js';
 import { searchMessages } from '../gen/sdk.gen.js';
 import type { StoredMessage } from '../gen/types.gen.js';
 import type { Regent } from '../index.js';
+import { readBacklog } from './backlog.js';
 import { ignoreMissing } from './missing.js';
 
 /** A stored message with its payload. */
@@ -11,6 +13,8 @@ export type PushedMessage<T> = Omit<StoredMessage, 'data'> & { value: T };
 
 /** How many messages a failed assertion shows. */
 const MAX_LISTED = 20;
+/** How long pushed waits for the jobs of committed transactions to enter the log. */
+const MAX_ARRIVAL_WAIT_MS = 30_000;
 
 /**
  * Returns all stored messages of a queue, consumed or not, in order within each partition. It changes nothing. A queue
@@ -18,6 +22,7 @@ const MAX_LISTED = 20;
  */
 export async function pushed<T = unknown>(regent: Regent, queue: string): Promise<PushedMessage<T>[]> {
   if (!queue) throw new TypeError('queue must not be empty'); // the search would return the messages of all queues
+  await waitForArrivals(regent, queue);
   const messages: PushedMessage<T>[] = [];
   let after: string | undefined;
   do {
@@ -46,6 +51,16 @@ export async function assertNotPushed(regent: Regent, queue: string): Promise<vo
   const messages = await pushed(regent, queue);
   if (messages.length === 0) return;
   throw new AssertionError({ message: `expected no messages in queue ${JSON.stringify(queue)}; ${list(messages)}`, stackStartFn: assertNotPushed });
+}
+
+async function waitForArrivals(regent: Regent, queue: string): Promise<void> {
+  const deadline = performance.now() + MAX_ARRIVAL_WAIT_MS;
+  for (;;) {
+    const { arrivals } = await readBacklog(regent, queue);
+    if (arrivals === 0) return;
+    if (performance.now() >= deadline) throw new Error(`${arrivals} jobs of queue ${JSON.stringify(queue)} are not in a partition after ${MAX_ARRIVAL_WAIT_MS} ms`);
+    await sleep(20);
+  }
 }
 
 function list(messages: PushedMessage<unknown>[]): string {
