@@ -170,7 +170,9 @@ var scenarios = []scenario{
 		f.outage.Store(http.StatusServiceUnavailable)
 		f.start(workerConfig{Tries: 2})
 		f.requireExit(1)
-		require.Len(f, f.lines("request"), 3)
+		// A proxy's 503 can hide a delivery, so the worker may ask for its release, with the same limit on tries.
+		require.Len(f, f.lines("pop"), 3)
+		require.LessOrEqual(f, len(f.lines("request")), 3+2)
 	}},
 	{name: "a stop lets the handler finish and releases the rest", tier: quick, task: orderedTask, run: func(f *fixture) {
 		f.push("a", "wait", "ok", "ok")

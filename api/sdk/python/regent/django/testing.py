@@ -42,6 +42,12 @@ _FIRE_TIMERS = """
 SELECT to_json(coalesce(bool_or(f.more), false))::text
 FROM json_to_record(CAST($1 AS text)::json) AS i (rows integer), queen.log_fire_timers_step_v1(i.rows) AS f"""
 
+_MOVE_ARRIVALS = """
+SELECT count(queen._move_all_arrivals(q.id))::text
+FROM queen.queues AS q
+WHERE q.name IN (SELECT json_array_elements_text(CAST($1 AS text)::json -> 'queues'))
+  AND q.tenant_id = queen._current_tenant() AND q.deleted_at IS NULL"""
+
 # deliver_at stays, because the reference of a job has that time.
 _MAKE_TIMERS_DUE = """
 WITH due AS (
@@ -109,6 +115,7 @@ def _run_due(tasks: list[BaseTask[Any, Any]], has_steps: bool) -> int:
         if has_steps:
             check_jobs()
             _fire_timers()  # a check enqueues a hook's job as a timer
+        _move_arrivals(tasks)
         results = [_run(task, message) for task in tasks for message in _pop(task)]
         if not results:
             return succeeded
@@ -122,6 +129,12 @@ def _fire_timers() -> None:
             execute(query(_LOCK_TIMERS))
         while execute(query(_FIRE_TIMERS, rows=1000)):
             pass
+
+
+def _move_arrivals(tasks: list[BaseTask[Any, Any]]) -> None:
+    """Wait for a server that is moving jobs into the log, because a pop would skip them. Only the owner can."""
+    if execute(query(_MAY_CALL, function="queen._move_all_arrivals(uuid, boolean)")):
+        execute(query(_MOVE_ARRIVALS, queues=[task.name for task in tasks]))
 
 
 def _pop(task: BaseTask[Any, Any]) -> Iterator[Message]:

@@ -32,7 +32,7 @@ class AppTest(ProjectTest):
     @newest_only
     def test_pytest_without_migrations_and_with_a_pool(self) -> None:
         self.database["OPTIONS"] = {"pool": True, "server_side_binding": True}
-        self.assertIn("16 passed", self.pytest("--no-migrations", "-k", "Commits or Console or TypedTasks"))
+        self.assertIn("17 passed", self.pytest("--no-migrations", "-k", "Commits or Console or TypedTasks"))
         self.assertEqual(self.databases(), [self.name])
 
     @newest_only

@@ -595,9 +595,21 @@ class Commits(TransactionTestCase):
 
     def test_a_scheduled_job_runs_although_a_server_is_firing_timers(self) -> None:
         note.using(run_after=timezone.now() + timedelta(hours=1)).enqueue("a")
+        self.hold_until_awaited("SELECT pg_advisory_xact_lock(queen._timers_lock(tenant_id)) FROM queen.log_timers")
+        self.assertEqual((run_tasks(scheduled=True), notes()), (1, ["a"]))
+
+    def test_a_job_runs_although_a_server_is_moving_it_into_the_log(self) -> None:
+        note.enqueue("a")
+        run_tasks()
+        note.enqueue("b")
+        self.hold_until_awaited("SELECT queen.log_move_arrivals_step_v1()")
+        self.assertEqual((run_tasks(), sorted(notes())), (1, ["a", "b"]))
+
+    def hold_until_awaited(self, statement: str) -> None:
+        """Run a statement as a server would, and commit when the test's connection waits for it."""
         server = self.enterContext(contextlib.closing(connection.Database.connect(connection_string(connection))))
         cursor, session, ended = server.cursor(), sql("SELECT pg_backend_pid()"), threading.Event()
-        cursor.execute("SELECT pg_advisory_xact_lock(queen._timers_lock(tenant_id)) FROM queen.log_timers")
+        cursor.execute(statement)
 
         def commit_when_awaited() -> None:
             while not ended.wait(0.02):
@@ -609,7 +621,6 @@ class Commits(TransactionTestCase):
         thread.start()
         self.addCleanup(thread.join)
         self.addCleanup(ended.set)
-        self.assertEqual((run_tasks(scheduled=True), notes()), (1, ["a"]))
 
     def test_a_rollback(self) -> None:
         with transaction.atomic():
