@@ -192,9 +192,9 @@ export class Fetcher {
     let sent!: Instant;
     const send = (signal: AbortSignal) => caller.guarded({ queue }, signal, () => {
       sent = new Instant();
+      this.unanswered.add(popNumber);
       return pop({ client, path: { queue }, query, signal });
     });
-    this.unanswered.add(popNumber);
     const response = await this.worker.retry(stopping.signal, async () => check(await bounded(limits, send))).catch((error: unknown) => {
       if (rejected(error)) this.unanswered.delete(popNumber);
       throw error;
