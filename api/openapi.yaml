@@ -338,17 +338,19 @@ components:
             - signal_wait
             - child_wait
             - patch
+            - mailbox_wait
+            - mailbox_close
           type: string
         leaseId:
           description: The value from the popped message.
           type: string
         name:
-          description: The name of the sleep, signal, spawn or patch.
+          description: The name of the sleep, signal, spawn, patch or mailbox_wait. That of a mailbox_close is close_mailbox.
           examples:
             - approved
           type: string
         number:
-          description: How often the job's function has already waited for this signal or these children.
+          description: How often the job's function has already waited for this signal or these children, or for a value under this name.
           format: int32
           minimum: 0
           type: integer
@@ -2146,6 +2148,15 @@ components:
         - more
         - ended
       type: object
+    EndMailboxResponse:
+      properties:
+        unread:
+          description: The number of values that the job has not received.
+          format: int64
+          type: integer
+      required:
+        - unread
+      type: object
     EnqueueRequest:
       additionalProperties: false
       properties:
@@ -3389,7 +3400,7 @@ components:
     JobAwaiting:
       properties:
         kind:
-          description: One of sleep, signal_wait and child_wait.
+          description: One of sleep, signal_wait, mailbox_wait and child_wait.
           examples:
             - signal_wait
           type: string
@@ -3458,6 +3469,9 @@ components:
       type: object
     JobDetails:
       properties:
+        acceptsValues:
+          description: Whether it has a mailbox that is open.
+          type: boolean
         awaiting:
           $ref: "#/components/schemas/JobAwaiting"
           description: What an unfinished job with steps waits for.
@@ -3495,6 +3509,34 @@ components:
           type: string
       required:
         - task
+      type: object
+    JobLease:
+      properties:
+        consumerGroup:
+          description: Group that received the message.
+          examples:
+            - billing
+          maxLength: 255
+          type:
+            - string
+            - "null"
+        leaseId:
+          description: The value from the popped message.
+          type: string
+        offset:
+          description: The value from the popped message.
+          format: int64
+          minimum: 0
+          type: integer
+        partitionId:
+          description: The value from the popped message.
+          examples:
+            - 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+          type: string
+      required:
+        - partitionId
+        - offset
+        - leaseId
       type: object
     JobPage:
       properties:
@@ -3589,6 +3631,9 @@ components:
           type:
             - integer
             - "null"
+        mailbox:
+          description: Each job has a mailbox, which its worker closes before it completes the job.
+          type: boolean
         needsPartition:
           description: The code computes a partition, so other callers must give it.
           type: boolean
@@ -3891,7 +3936,7 @@ components:
           description: The reference of the job that must finish first.
           type: string
         cause:
-          description: One of scheduled, paused, no_worker, no_key, backoff, behind, hold, limit, delay, sleep, signal, children and ready, or for a canceling job running, children and hook. Later releases may add others.
+          description: One of scheduled, paused, no_worker, no_key, backoff, behind, hold, limit, delay, sleep, signal, mailbox, children and ready, or for a canceling job running, children and hook. Later releases may add others.
           examples:
             - no_worker
           type: string
@@ -3980,7 +4025,7 @@ components:
           format: int32
           type: integer
         kind:
-          description: One of step, sleep, signal, signal_wait, spawn, child_wait and patch. Later releases may add others.
+          description: One of step, sleep, signal, signal_wait, spawn, child_wait, patch, mailbox_value, mailbox_wait and mailbox_close. Later releases may add others.
           examples:
             - step
           type: string
@@ -3989,15 +4034,20 @@ components:
             - charge
           type: string
         number:
-          description: Counts from 0 the waits for the same signal or children. It is 0 for the other kinds.
+          description: Counts from 0 the waits for the same signal or children, or for a value under the same name. It is 0 for the other kinds.
           format: int32
           type: integer
         outputs:
           description: "Only for a worker, and only if a child_wait has few and small outputs: those of all its children, in order."
           items: {}
           type: array
+        returned:
+          description: "Only for a worker: the values that a mailbox_close returns, in order."
+          items:
+            $ref: "#/components/schemas/MailboxValue"
+          type: array
         state:
-          description: One of completed, retrying and failed (a step), waiting, timed_out (a wait) and started (a spawn that has not read all of its items).
+          description: One of completed, retrying and failed (a step), waiting, timed_out (a wait) and started (a spawn that has not read all of its items). A mailbox_value is unread, received, or returned by mailbox_close.
           examples:
             - completed
           type: string
@@ -4006,7 +4056,7 @@ components:
           format: date-time
           type: string
         value:
-          description: The result of a step, the value of a signal or the answer of a patch. A completed child_wait has an object with the numbers completed and failed, and the task of the children.
+          description: The result of a step, the value of a signal or the answer of a patch. A mailbox_value, whose name is its id, and the wait that has received it have that value; a mailbox_close has the number of values that it has returned. A completed child_wait has an object with the numbers completed and failed, and the task of the children.
       required:
         - kind
         - name
@@ -4968,6 +5018,12 @@ components:
           type: boolean
       required:
         - ok
+      type: object
+    MailboxValue:
+      properties:
+        value: {}
+      required:
+        - value
       type: object
     MaintenanceStatus:
       properties:
@@ -6602,7 +6658,7 @@ components:
           description: "With separateLeases, on the first message of a lease. singly: the batch has failed as a whole, so handle its messages one at a time. alone: the message may have crashed a consumer; see isolateCrashes."
           type: string
         hasJournal:
-          description: The job has recorded a step, wait or spawn, so code without steps must not run it.
+          description: The job has recorded a step, wait or spawn, or has a value in its mailbox, so code without steps must not run it.
           type: boolean
         headers:
           additionalProperties:
@@ -8886,6 +8942,7 @@ components:
             - step
             - signal_wait
             - child_wait
+            - mailbox_wait
           type: string
         leaseId:
           description: The value from the popped message.
@@ -10099,6 +10156,27 @@ components:
       required:
         - seq
         - frameIdx
+      type: object
+    SendRequest:
+      additionalProperties: false
+      properties:
+        id:
+          description: The job keeps the first value with each id, which makes the request safe to retry. It is not encrypted.
+          examples:
+            - message-17
+          maxLength: 255
+          minLength: 1
+          type: string
+        value:
+          description: Any JSON value of at most 1 MiB; by default null.
+      type: object
+    SendResponse:
+      properties:
+        duplicate:
+          description: Whether the job already had a value with this id, which it keeps.
+          type: boolean
+      required:
+        - duplicate
       type: object
     ServerStatus:
       properties:
@@ -22144,6 +22222,145 @@ paths:
       tags:
         - jobs
       x-access-level: read-only
+  /api/v1/jobs/{reference}/mailbox:
+    post:
+      description: The job receives each value once, in order, even if it is now delayed or a dead letter. A new value gets 409 if the task has no mailbox, or if the job has closed it, has ended or is being canceled. It gets 413 if the job's journal has no room.
+      operationId: send-to-job
+      parameters:
+        - description: The reference from the result of a push or timer.
+          in: path
+          name: reference
+          required: true
+          schema:
+            description: The reference from the result of a push or timer.
+            examples:
+              - b3JkZXJzH2N1c3RvbWVyLTE3H29yZGVyLTQ3MTEfMTA5MA
+            type: string
+      requestBody:
+        content:
+          application/json:
+            example:
+              value: and in French?
+              id: message-17
+            schema:
+              $ref: "#/components/schemas/SendRequest"
+        description: The value.
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                duplicate: false
+              schema:
+                $ref: "#/components/schemas/SendResponse"
+          description: The job has the value.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "409":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-409"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Conflict
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Send a value to the mailbox of a job
+      tags:
+        - jobs
+      x-access-level: read-write
   /api/v1/jobs/{reference}/redrive:
     post:
       description: A job with steps forgets the failure that has ended it, and with fromStep also that entry and all later ones. Returns 409 unless the job is a dead letter.
@@ -22709,7 +22926,7 @@ paths:
       x-access-level: read-only
   /api/v1/journal/await:
     post:
-      description: It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. A patch completes at once. Its value is false if the job already had a step, wait or spawn from call on when it first asked, and otherwise true. Returns 409 without the lease. The request is safe to retry.
+      description: It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. A patch completes at once. Its value is false if the job already had a step, wait or spawn from call on when it first asked, and otherwise true. A mailbox_wait receives the next value of the mailbox. A mailbox_close completes at once, and returns the unread values. Returns 409 without the lease. The request is safe to retry.
       operationId: await-entry
       requestBody:
         content:
@@ -22833,7 +23050,7 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: Wait for a time, a signal or children, or record a patch
+      summary: Wait for a time, a signal, a value or children, record a patch, or close the mailbox
       tags:
         - jobs
       x-access-level: read-write
@@ -22962,6 +23179,127 @@ paths:
       security:
         - token: []
       summary: Open journals and record steps for several jobs
+      tags:
+        - jobs
+      x-access-level: read-write
+  /api/v1/journal/end-mailbox:
+    post:
+      description: A worker sends it before it completes a job of a task with a mailbox, unless the function has closed that. If values are unread, it must make the job a dead letter instead. Returns 409 without the lease. The request is safe to retry.
+      operationId: end-mailbox
+      requestBody:
+        content:
+          application/json:
+            example:
+              partitionId: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+              offset: 1090
+              leaseId: 01890a5d-ac96-7000-8000-7d9f3b1e4a52
+            schema:
+              $ref: "#/components/schemas/JobLease"
+        description: The leased job, and what its function has called.
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                unread: 0
+              schema:
+                $ref: "#/components/schemas/EndMailboxResponse"
+          description: The mailbox is closed.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "409":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-409"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Conflict
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Close the mailbox of a job whose function has returned
       tags:
         - jobs
       x-access-level: read-write

@@ -11973,7 +11973,6 @@ type ClientInterface interface {
 	// Corresponds with GET /api/v1/jobs/{reference}/updates (the `GetJobUpdate` operationId).
 	GetJobUpdate(ctx context.Context, reference string, params *GetJobUpdateParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// AwaitEntryWithBody Wait for a time, a signal or children, or record a patch
 	// AwaitEntryWithBody Wait for a time, a signal, a value or children, record a patch, or close the mailbox
 	//
 	// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. A patch completes at once. Its value is false if the job already had a step, wait or spawn from call on when it first asked, and otherwise true. A mailbox_wait receives the next value of the mailbox. A mailbox_close completes at once, and returns the unread values. Returns 409 without the lease. The request is safe to retry.
@@ -14921,7 +14920,6 @@ func (c *Client) GetJobUpdate(ctx context.Context, reference string, params *Get
 	return c.Client.Do(req)
 }
 
-// AwaitEntryWithBody Wait for a time, a signal or children, or record a patch
 // AwaitEntryWithBody Wait for a time, a signal, a value or children, record a patch, or close the mailbox
 //
 // It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. A patch completes at once. Its value is false if the job already had a step, wait or spawn from call on when it first asked, and otherwise true. A mailbox_wait receives the next value of the mailbox. A mailbox_close completes at once, and returns the unread values. Returns 409 without the lease. The request is safe to retry.
@@ -29667,7 +29665,6 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with GET /api/v1/jobs/{reference}/updates (the `GetJobUpdate` operationId).
 	GetJobUpdateWithResponse(ctx context.Context, reference string, params *GetJobUpdateParams, reqEditors ...RequestEditorFn) (*GetJobUpdateReply, error)
 
-	// AwaitEntryWithBodyWithResponse Wait for a time, a signal or children, or record a patch
 	// AwaitEntryWithBodyWithResponse Wait for a time, a signal, a value or children, record a patch, or close the mailbox
 	//
 	// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. A patch completes at once. Its value is false if the job already had a step, wait or spawn from call on when it first asked, and otherwise true. A mailbox_wait receives the next value of the mailbox. A mailbox_close completes at once, and returns the unread values. Returns 409 without the lease. The request is safe to retry.
@@ -51538,7 +51535,6 @@ func (c *ClientWithResponses) GetJobUpdateWithResponse(ctx context.Context, refe
 	return ParseGetJobUpdateReply(rsp)
 }
 
-// AwaitEntryWithBodyWithResponse Wait for a time, a signal or children, or record a patch
 // AwaitEntryWithBodyWithResponse Wait for a time, a signal, a value or children, record a patch, or close the mailbox
 //
 // It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. A patch completes at once. Its value is false if the job already had a step, wait or spawn from call on when it first asked, and otherwise true. A mailbox_wait receives the next value of the mailbox. A mailbox_close completes at once, and returns the unread values. Returns 409 without the lease. The request is safe to retry.

@@ -226,17 +226,17 @@ export type AwaitRequest = {
      * Group that received the message.
      */
     consumerGroup?: string | null;
-    kind: 'sleep' | 'signal_wait' | 'child_wait' | 'patch';
+    kind: 'sleep' | 'signal_wait' | 'child_wait' | 'patch' | 'mailbox_wait' | 'mailbox_close';
     /**
      * The value from the popped message.
      */
     leaseId: string;
     /**
-     * The name of the sleep, signal, spawn or patch.
+     * The name of the sleep, signal, spawn, patch or mailbox_wait. That of a mailbox_close is close_mailbox.
      */
     name: string;
     /**
-     * How often the job's function has already waited for this signal or these children.
+     * How often the job's function has already waited for this signal or these children, or for a value under this name.
      */
     number?: number;
     /**
@@ -1314,6 +1314,13 @@ export type EmittedPage = {
     state: string;
 };
 
+export type EndMailboxResponse = {
+    /**
+     * The number of values that the job has not received.
+     */
+    unread: number;
+};
+
 export type EnqueueRequest = {
     /**
      * A caller that has the task's code sends false, and then only the given options apply.
@@ -2151,7 +2158,7 @@ export type Job = {
 
 export type JobAwaiting = {
     /**
-     * One of sleep, signal_wait and child_wait.
+     * One of sleep, signal_wait, mailbox_wait and child_wait.
      */
     kind: string;
     name: string;
@@ -2196,6 +2203,10 @@ export type JobCounts = {
 
 export type JobDetails = {
     /**
+     * Whether it has a mailbox that is open.
+     */
+    acceptsValues?: boolean;
+    /**
      * What an unfinished job with steps waits for.
      */
     awaiting?: JobAwaiting;
@@ -2235,6 +2246,25 @@ export type JobDetails = {
      * The dotted path of a Django task whose payload is not encrypted, or else the name of the queue.
      */
     task: string;
+};
+
+export type JobLease = {
+    /**
+     * Group that received the message.
+     */
+    consumerGroup?: string | null;
+    /**
+     * The value from the popped message.
+     */
+    leaseId: string;
+    /**
+     * The value from the popped message.
+     */
+    offset: number;
+    /**
+     * The value from the popped message.
+     */
+    partitionId: string;
 };
 
 export type JobPage = {
@@ -2325,6 +2355,10 @@ export type JobRules = {
      * Cancels a job unless it starts within this time after it is due.
      */
     expiresMs?: number | null;
+    /**
+     * Each job has a mailbox, which its worker closes before it completes the job.
+     */
+    mailbox?: boolean;
     /**
      * The code computes a partition, so other callers must give it.
      */
@@ -2615,7 +2649,7 @@ export type JobWait = {
      */
     blockedBy?: string;
     /**
-     * One of scheduled, paused, no_worker, no_key, backoff, behind, hold, limit, delay, sleep, signal, children and ready, or for a canceling job running, children and hook. Later releases may add others.
+     * One of scheduled, paused, no_worker, no_key, backoff, behind, hold, limit, delay, sleep, signal, mailbox, children and ready, or for a canceling job running, children and hook. Later releases may add others.
      */
     cause: string;
     /**
@@ -2690,12 +2724,12 @@ export type JournalEntry = {
      */
     errors?: number;
     /**
-     * One of step, sleep, signal, signal_wait, spawn, child_wait and patch. Later releases may add others.
+     * One of step, sleep, signal, signal_wait, spawn, child_wait, patch, mailbox_value, mailbox_wait and mailbox_close. Later releases may add others.
      */
     kind: string;
     name: string;
     /**
-     * Counts from 0 the waits for the same signal or children. It is 0 for the other kinds.
+     * Counts from 0 the waits for the same signal or children, or for a value under the same name. It is 0 for the other kinds.
      */
     number: number;
     /**
@@ -2703,7 +2737,11 @@ export type JournalEntry = {
      */
     outputs?: Array<unknown>;
     /**
-     * One of completed, retrying and failed (a step), waiting, timed_out (a wait) and started (a spawn that has not read all of its items).
+     * Only for a worker: the values that a mailbox_close returns, in order.
+     */
+    returned?: Array<MailboxValue>;
+    /**
+     * One of completed, retrying and failed (a step), waiting, timed_out (a wait) and started (a spawn that has not read all of its items). A mailbox_value is unread, received, or returned by mailbox_close.
      */
     state: string;
     /**
@@ -2711,7 +2749,7 @@ export type JournalEntry = {
      */
     until?: string;
     /**
-     * The result of a step, the value of a signal or the answer of a patch. A completed child_wait has an object with the numbers completed and failed, and the task of the children.
+     * The result of a step, the value of a signal or the answer of a patch. A mailbox_value, whose name is its id, and the wait that has received it have that value; a mailbox_close has the number of values that it has returned. A completed child_wait has an object with the numbers completed and failed, and the task of the children.
      */
     value?: unknown;
 };
@@ -3358,6 +3396,10 @@ export type LocatedJobs = {
 
 export type LoggedOut = {
     ok: boolean;
+};
+
+export type MailboxValue = {
+    value: unknown;
 };
 
 export type MaintenanceStatus = {
@@ -4259,7 +4301,7 @@ export type PoppedMessage = {
      */
     handling?: string;
     /**
-     * The job has recorded a step, wait or spawn, so code without steps must not run it.
+     * The job has recorded a step, wait or spawn, or has a value in its mailbox, so code without steps must not run it.
      */
     hasJournal?: boolean;
     /**
@@ -5587,7 +5629,7 @@ export type ReopenRequest = {
      * Group that received the message.
      */
     consumerGroup?: string | null;
-    kind: 'step' | 'signal_wait' | 'child_wait';
+    kind: 'step' | 'signal_wait' | 'child_wait' | 'mailbox_wait';
     /**
      * The value from the popped message.
      */
@@ -6248,6 +6290,24 @@ export type SegmentPlace = {
      * First offset of its segment.
      */
     seq: number;
+};
+
+export type SendRequest = {
+    /**
+     * The job keeps the first value with each id, which makes the request safe to retry. It is not encrypted.
+     */
+    id?: string;
+    /**
+     * Any JSON value of at most 1 MiB; by default null.
+     */
+    value?: unknown;
+};
+
+export type SendResponse = {
+    /**
+     * Whether the job already had a value with this id, which it keeps.
+     */
+    duplicate: boolean;
 };
 
 export type ServerStatus = {
@@ -12316,6 +12376,75 @@ export type GetJournalResponses = {
 
 export type GetJournalResponse = GetJournalResponses[keyof GetJournalResponses];
 
+export type SendToJobData = {
+    /**
+     * The value.
+     */
+    body: SendRequest;
+    path: {
+        /**
+         * The reference from the result of a push or timer.
+         */
+        reference: string;
+    };
+    query?: never;
+    url: '/api/v1/jobs/{reference}/mailbox';
+};
+
+export type SendToJobErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Conflict
+     */
+    409: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type SendToJobError = SendToJobErrors[keyof SendToJobErrors];
+
+export type SendToJobResponses = {
+    /**
+     * The job has the value.
+     */
+    200: SendResponse;
+};
+
+export type SendToJobResponse = SendToJobResponses[keyof SendToJobResponses];
+
 export type RedriveJobData = {
     /**
      * Where the job continues.
@@ -12707,6 +12836,66 @@ export type ApplyJournalCallsResponses = {
 };
 
 export type ApplyJournalCallsResponse = ApplyJournalCallsResponses[keyof ApplyJournalCallsResponses];
+
+export type EndMailboxData = {
+    /**
+     * The leased job, and what its function has called.
+     */
+    body: JobLease;
+    path?: never;
+    query?: never;
+    url: '/api/v1/journal/end-mailbox';
+};
+
+export type EndMailboxErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Conflict
+     */
+    409: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type EndMailboxError = EndMailboxErrors[keyof EndMailboxErrors];
+
+export type EndMailboxResponses = {
+    /**
+     * The mailbox is closed.
+     */
+    200: EndMailboxResponse;
+};
+
+export type EndMailboxResponse2 = EndMailboxResponses[keyof EndMailboxResponses];
 
 export type OpenJournalData = {
     /**

@@ -79,6 +79,7 @@ lazy from .emit_result import EmitResult
 lazy from .emitted_batch import EmittedBatch
 lazy from .emitted_item import EmittedItem
 lazy from .emitted_page import EmittedPage
+lazy from .end_mailbox_response import EndMailboxResponse
 lazy from .enqueue_request import EnqueueRequest
 lazy from .enqueue_response import EnqueueResponse
 lazy from .enqueued_job import EnqueuedJob
@@ -122,6 +123,7 @@ lazy from .job_count_step import JobCountStep
 lazy from .job_count_step_counts import JobCountStepCounts
 lazy from .job_counts import JobCounts
 lazy from .job_details import JobDetails
+lazy from .job_lease import JobLease
 lazy from .job_page import JobPage
 lazy from .job_query import JobQuery
 lazy from .job_rules import JobRules
@@ -176,6 +178,7 @@ lazy from .listed_job_state import ListedJobState
 lazy from .listed_worker import ListedWorker
 lazy from .located_jobs import LocatedJobs
 lazy from .logged_out import LoggedOut
+lazy from .mailbox_value import MailboxValue
 lazy from .maintenance_status import MaintenanceStatus
 lazy from .maintenance_task import MaintenanceTask
 lazy from .maintenance_task_list import MaintenanceTaskList
@@ -342,6 +345,8 @@ lazy from .seek_preview import SeekPreview
 lazy from .seek_request import SeekRequest
 lazy from .seek_response import SeekResponse
 lazy from .segment_place import SegmentPlace
+lazy from .send_request import SendRequest
+lazy from .send_response import SendResponse
 lazy from .server_status import ServerStatus
 lazy from .server_status_status import ServerStatusStatus
 lazy from .shared_state import SharedState
@@ -534,6 +539,7 @@ __all__ = (
     "EmittedBatch",
     "EmittedItem",
     "EmittedPage",
+    "EndMailboxResponse",
     "EnqueueRequest",
     "EnqueueResponse",
     "EnqueuedJob",
@@ -577,6 +583,7 @@ __all__ = (
     "JobCountStepCounts",
     "JobCounts",
     "JobDetails",
+    "JobLease",
     "JobPage",
     "JobQuery",
     "JobRules",
@@ -631,6 +638,7 @@ __all__ = (
     "ListedWorker",
     "LocatedJobs",
     "LoggedOut",
+    "MailboxValue",
     "MaintenanceStatus",
     "MaintenanceTask",
     "MaintenanceTaskList",
@@ -795,6 +803,8 @@ __all__ = (
     "SeekRequest",
     "SeekResponse",
     "SegmentPlace",
+    "SendRequest",
+    "SendResponse",
     "ServerStatus",
     "ServerStatusStatus",
     "SharedState",

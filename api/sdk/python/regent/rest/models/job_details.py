@@ -32,6 +32,7 @@ class JobDetails:
         parent (str | Unset): The reference of the job that has spawned it.
         recent_emitted_after (str | Unset): The cursor after which its latest 500 emitted items begin. Absent if it has
             never emitted a value.
+        accepts_values (bool | Unset): Whether it has a mailbox that is open.
     """
 
     task: str
@@ -44,6 +45,7 @@ class JobDetails:
     has_journal: bool | Unset = UNSET
     parent: str | Unset = UNSET
     recent_emitted_after: str | Unset = UNSET
+    accepts_values: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -73,6 +75,8 @@ class JobDetails:
 
         recent_emitted_after = self.recent_emitted_after
 
+        accepts_values = self.accepts_values
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -98,6 +102,8 @@ class JobDetails:
             field_dict["parent"] = parent
         if recent_emitted_after is not UNSET:
             field_dict["recentEmittedAfter"] = recent_emitted_after
+        if accepts_values is not UNSET:
+            field_dict["acceptsValues"] = accepts_values
 
         return field_dict
 
@@ -141,6 +147,8 @@ class JobDetails:
 
         recent_emitted_after = d.pop("recentEmittedAfter", UNSET)
 
+        accepts_values = d.pop("acceptsValues", UNSET)
+
         job_details = cls(
             task=task,
             created_at=created_at,
@@ -152,6 +160,7 @@ class JobDetails:
             has_journal=has_journal,
             parent=parent,
             recent_emitted_after=recent_emitted_after,
+            accepts_values=accepts_values,
         )
 
         job_details.additional_properties = d

@@ -16,8 +16,8 @@ T = TypeVar("T", bound="JobWait")
 class JobWait:
     """
     Attributes:
-        cause (str): One of scheduled, paused, no_worker, no_key, backoff, behind, limit, delay, sleep, signal, mailbox,
-            children and ready, or for a canceling job running, children and hook. Later releases may add others.
+        cause (str): One of scheduled, paused, no_worker, no_key, backoff, behind, hold, limit, delay, sleep, signal,
+            mailbox, children and ready, or for a canceling job running, children and hook. Later releases may add others.
         text (str): The reason in one sentence.
         blocked_by (str | Unset): The reference of the job that must finish first.
         until (datetime.datetime | Unset): When this cause ends, if that is known.
