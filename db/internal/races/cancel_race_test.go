@@ -280,6 +280,35 @@ func TestLastAttemptThatEndsBeforeACancellationCommitsLeavesNoDeadLetter(t *test
 	}
 }
 
+// The commit of a cancellation waits only briefly for a cursor. The back-off must end all the same.
+func TestCancellationEndsABackoffWhoseCursorIsLockedAtItsCommit(t *testing.T) {
+	t.Parallel()
+	const fail = `SELECT queen.nack_v1(partition_id, '{0}', lease_id, 'g', p_retry_after_ms => 3600000) FROM leased`
+	for name, c := range map[string]struct{ before, answer, holder, end string }{
+		"failure":         {`SELECT`, "canceling", fail, enginetest.Commit},
+		"earlier failure": {fail, "canceled", `SELECT FROM queen.log_consumers FOR UPDATE`, `ROLLBACK`},
+	} {
+		for _, ordered := range []bool{true, false} {
+			t.Run(fmt.Sprint(name, ", ordered=", ordered), func(t *testing.T) {
+				r := enginetest.NewRace(t, fmt.Sprintf(enginetest.ConfigureQ, ordered), enginetest.PushFive,
+					`CREATE TABLE leased AS SELECT * FROM queen.pop_v1('q', 1, 'g')`, c.before)
+				r.A.Exec(t, enginetest.Begin)
+				r.Wants(r.A, fmt.Sprintf(cancelOffset, 0), c.answer)
+				r.B.Exec(t, enginetest.Begin)
+				r.B.Exec(t, c.holder)
+				r.A.Exec(t, enginetest.Commit)
+				r.A.Exec(t, checkJobs) // cannot lock the cursor either
+				r.B.Exec(t, c.end)
+				r.Exec(`UPDATE queen.job_checks SET due_at = now()`)
+				r.A.Exec(t, checkJobs)
+				r.Wants(r.B, enginetest.TakeRest, offsets(1, 2, 3, 4)...)
+				r.Wants(r.B, `SELECT "offset" FROM queen.log_open_messages UNION ALL SELECT "offset" FROM queen.job_checks`)
+				r.Check()
+			})
+		}
+	}
+}
+
 // The operating system can suspend a pop while it tests for open cancellations. Other pops must not mistake it for one,
 // and look up each of their messages.
 func TestPopsDoNotSlowEachOtherByTestingForCancellations(t *testing.T) {

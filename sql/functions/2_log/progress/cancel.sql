@@ -21,24 +21,50 @@ BEGIN
 END $$;
 
 /*
- * Runs when a cancellation commits, so that no other message waits for the back-off of the canceled one. It also deletes
- * a dead letter that was filed since the cancellation answered. The commit must not fail, so a locked cursor or message
- * is left to the next pop, as is a leased one.
+ * Runs when a cancellation commits, so that no other message waits for the back-off of the canceled one. The commit must not
+ * fail or wait long, so what it cannot do now is left to maintenance.
  *
- * Locks:     as _await_ack and _settle_canceled; the dead letter, SKIP LOCKED.
+ * Locks:     as _try_cancellation.
  */
 CREATE OR REPLACE FUNCTION queen._apply_cancellation(r queen.log_cancellations) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
-DECLARE
-    c queen.log_consumers;
 BEGIN
     PERFORM queen._alert_watchers(r.partition_id, r."offset", r."offset");
+    IF NOT queen._try_cancellation(r) THEN
+        INSERT INTO queen.job_checks (partition_id, "offset", name) VALUES (r.partition_id, r."offset", 'locked_cursor');
+    END IF;
+END $$;
+
+-- Repeats the cancellations of a message whose cursor was locked, and returns the next request, or NULL fields.
+CREATE OR REPLACE FUNCTION queen._check_locked_cursor(k queen.job_checks) RETURNS queen.job_checks
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    RETURN CASE WHEN NOT (
+        SELECT bool_and(queen._try_cancellation(x)) FROM queen.log_cancellations x
+        WHERE x.partition_id = k.partition_id AND x."offset" = k."offset") THEN k END;
+END $$;
+
+/*
+ * Finishes a canceled message unless it is leased, and deletes a dead letter that was filed since the cancellation answered.
+ * Returns false if it must be repeated, because another transaction holds the cursor of a message that is in a back-off, or
+ * that it may be failing. The next pop passes any other message that is locked or leased.
+ *
+ * Locks:     as _await_cursor and _settle_canceled; the dead letter, SKIP LOCKED.
+ */
+CREATE OR REPLACE FUNCTION queen._try_cancellation(r queen.log_cancellations) RETURNS boolean
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    c queen.log_consumers;
+    r_delivery queen.log_consumers;
+    v_done boolean := true;
+BEGIN
     FOR c IN
         SELECT * FROM queen.log_consumers x
         WHERE x.partition_id = r.partition_id AND queen._matches_group(x.consumer_group, nullif(r.consumer_group, ''))
     LOOP
-        IF r."offset" <= (queen._cursor_at(c, r."offset")).batch_end THEN
-            PERFORM queen._await_ack(r.partition_id, c.consumer_group);
+        r_delivery := queen._cursor_at(c, r."offset");
+        IF r."offset" <= r_delivery.batch_end OR r_delivery.retry_at > clock_timestamp() THEN
+            v_done := queen._await_cursor(r.partition_id, c.consumer_group) AND v_done;
         END IF;
         PERFORM queen._settle_canceled(r.partition_id, c.consumer_group, r."offset");
         -- The messages that it has replaced still need the dead letter.
@@ -49,6 +75,7 @@ BEGIN
               AND (SELECT o.replaced_by FROM queen._outcome_at(r.partition_id, c.consumer_group, r."offset") o) IS NULL
             FOR UPDATE SKIP LOCKED));
     END LOOP;
+    RETURN v_done;
 END $$;
 
 /*
@@ -87,9 +114,9 @@ BEGIN
     WHERE m.partition_id = p_partition_id AND m.consumer_group = p_group AND m."offset" = p_offset FOR UPDATE;
 END $$;
 
--- Waits briefly for a cursor, because an ack that holds it may be failing the canceled message. The cancellations of a
--- transaction share 200 ms, which is too short to make another transaction the victim of a deadlock.
-CREATE OR REPLACE FUNCTION queen._await_ack(p_partition_id uuid, p_group text) RETURNS void
+-- Waits briefly for the lock of a cursor, and reports whether it has got it. The cancellations of a transaction share
+-- 200 ms, which is too short to make another transaction the victim of a deadlock.
+CREATE OR REPLACE FUNCTION queen._await_cursor(p_partition_id uuid, p_group text) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_timeout text;
@@ -97,8 +124,9 @@ BEGIN
     v_timeout := queen._limit_lock_wait(greatest(200 / greatest(queen._cancellations_so_far(), 1), 1) || 'ms');
     PERFORM queen._lock_cursor(p_partition_id, p_group);
     v_timeout := set_config('lock_timeout', v_timeout, true);
+    RETURN true;
 EXCEPTION WHEN lock_not_available OR deadlock_detected THEN
-    RETURN; -- the rollback also restores lock_timeout
+    RETURN false; -- the rollback also restores lock_timeout
 END $$;
 
 -- Finishes an open message that is canceled or has expired, or postpones it if its end is deferred. The caller holds its row.

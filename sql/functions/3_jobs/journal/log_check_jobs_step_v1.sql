@@ -134,7 +134,7 @@ BEGIN
     k.redriven := false;
     k.due_at := clock_timestamp() + least(greatest(clock_timestamp() - k.since, '20 ms'), '1 hour');
     k := CASE WHEN k.item > 0 THEN queen._follow_child(k) WHEN k.name = 'on_cancel' THEN queen._check_cancellation(k)
-        WHEN k.name = 'rewind' THEN queen._check_rewind(k)
+        WHEN k.name = 'rewind' THEN queen._check_rewind(k) WHEN k.name = 'locked_cursor' THEN queen._check_locked_cursor(k)
         WHEN k.timer_reference IS NULL THEN queen._check_job(k) ELSE queen._check_early_signals(k) END;
     IF k.due_at IS NOT NULL THEN
         INSERT INTO queen.job_checks SELECT k.*;

@@ -70,14 +70,14 @@ LANGUAGE sql IMMUTABLE AS $$
         -- Avoids sequential scans, which look cheap while a table is small. Statistics from a time with one queue
         -- would also make the planner scan all partitions for each queue.
         ('indexes', '{enable_seqscan=off}', ARRAY[
-            '_apply_cancellation', '_changed_logs', '_configure_order', '_count_canceled', '_count_caught', '_count_held_partitions', '_count_open',
+            '_changed_logs', '_check_locked_cursor', '_configure_order', '_count_canceled', '_count_caught', '_count_held_partitions', '_count_open',
             '_count_open_backlog', '_count_range', '_count_retrying', '_count_unarchived', '_count_written', '_dead_letter_page', '_doctor_spread',
             '_estimate_retrying', '_first_open', '_forget_canceled_timers', '_forget_held_partitions', '_forget_jobs', '_forget_references',
             '_forget_unique_keys', '_has_open_lease', '_has_ranges', '_hash_row_versions', '_holds_document', '_is_canceled', '_is_wide',
             '_kv_execute', '_lag_limit', '_lift_holds', '_limited_until', '_matching_offsets', '_matching_partitions', '_measure_kv_usage',
             '_message_states', '_newest_partitions', '_open_cursor', '_partition_counts', '_partition_held_until', '_push', '_queue_totals',
             '_queues_with_new_dead_letters', '_ranges', '_ranked_ranges', '_refresh_range', '_sample_partitions',
-            '_searched_partitions', '_stalled_since', '_store_partition_controls', '_unfinished_partitions', '_watermark_since',
+            '_searched_partitions', '_stalled_since', '_store_partition_controls', '_try_cancellation', '_unfinished_partitions', '_watermark_since',
             'continue_group_reset_v1', 'count_jobs_v1', 'enqueue_v2', 'get_message_v1', 'get_partition_liveness_v1',
             'get_retention_preview_v1', 'get_stream_state_v1', 'kv_delete_v1', 'kv_get_v1', 'kv_incr_v1', 'kv_put_if_v1',
             'list_dead_letters_v1', 'list_limited_partitions_v1', 'list_retention_status_v1', 'list_stream_partitions_v1', 'list_stream_queries_v1',
