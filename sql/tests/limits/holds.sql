@@ -73,6 +73,9 @@ BEGIN
         PERFORM pg_temp.hold(q, 0, 'key', 10), pg_temp.hold(q, 0, 'task', 10);
         PERFORM queen.set_group_controls_v1(q, NULL, '{"maxConcurrency": 9}'), queen.define_job_queue_v1(q, '{"retryLimit": 2}');
         PERFORM pg_temp.is(pg_temp.take(q), '', 'neither a new limit nor a deployment lifts a hold');
+        PERFORM queen.set_group_controls_v1(q, NULL, queen.get_group_controls_v1(q)::jsonb || '{"maxConcurrency": 8}');
+        PERFORM queen.set_group_controls_v1(q, NULL, '{"paused": false, "maxConcurrency": 7}');
+        PERFORM pg_temp.is(pg_temp.take(q), '', 'nor do controls that are sent back');
         DELETE FROM queen.queue_changes;
         EXECUTE format(v_lift, q);
         ASSERT EXISTS (SELECT FROM queen.queue_changes c WHERE c.queue = q), 'servers are told';
@@ -80,6 +83,12 @@ BEGIN
         PERFORM pg_temp.is(pg_temp.take(q), '1 2', v_lift);
         PERFORM pg_temp.is(pg_temp.hold(q, 0, 'task', 1), 1, 'a lifted hold does not lengthen the next');
     END LOOP;
+
+    q := 'resumed with a limit';
+    PERFORM pg_temp.begin(q, '{}', '[{}]');
+    PERFORM pg_temp.hold(q, 0, 'task', 10), queen.set_group_controls_v1(q, NULL, '{"paused": true}');
+    PERFORM queen.set_group_controls_v1(q, NULL, '{"paused": false, "maxConcurrency": 7}');
+    PERFORM pg_temp.is(pg_temp.take(q), '1', q);
 
     q := 'paused';
     PERFORM pg_temp.begin(q, '{}', '[{}]');

@@ -20,10 +20,15 @@ DECLARE
     v_timeout text := queen._limit_lock_wait();
     v_group text := queen._group_or_default(p_group, p_queue, p_tenant_id);
     v_queue_id uuid := queen._lock_queue_controls(p_queue, queen._tenant(p_tenant_id));
+    v_was_paused boolean := EXISTS (
+        SELECT FROM queen.group_controls c WHERE c.queue_id = v_queue_id AND c.consumer_group = v_group AND c.paused_at IS NOT NULL);
 BEGIN
     PERFORM queen._check_name(v_group, 'consumerGroup');
     PERFORM queen._change_controls(v_queue_id, v_group, p_controls);
-    PERFORM queen._lift_holds(v_queue_id, v_group) WHERE p_controls -> 'paused' IN ('false', 'null');
+    -- A document that is read, edited and sent back has paused too, although its sender does not mean to resume anything.
+    IF p_controls -> 'paused' IN ('false', 'null') AND (v_was_paused OR p_controls - 'paused' = '{}') THEN
+        PERFORM queen._lift_holds(v_queue_id, v_group);
+    END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN queen.get_group_controls_v1(p_queue, v_group, p_tenant_id);
 END $$;
@@ -31,7 +36,8 @@ COMMENT ON FUNCTION queen.set_group_controls_v1(text, text, jsonb, uuid) IS
 'Pauses, resumes or limits a consumer group on a queue. A NULL p_group means that of its task, or else queue mode. '
 'p_controls has any of '
 'paused, maxConcurrency, partitionConcurrency, rateLimit and partitionRate. A rate looks like {"messages": 10, '
-'"perSeconds": 1}. Omitted members are kept, and null resets one. Resuming also lifts the group''s holds.';
+'"perSeconds": 1}. Omitted members are kept, and null resets one. '
+'Ending a pause also lifts the group''s holds, and so does {"paused": false} without other members.';
 
 -- Merges p_controls into the controls of a group. The caller holds the queue row.
 CREATE OR REPLACE FUNCTION queen._change_controls(p_queue_id uuid, p_group text, p_controls jsonb) RETURNS void
