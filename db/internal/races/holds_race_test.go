@@ -54,3 +54,14 @@ func TestLockedCursorDelaysNeitherLiftingNorMaintenance(t *testing.T) {
 	r.B.Exec(t, forgetHolds)
 	r.Wants(r.B, `SELECT count(*) + (SELECT count(*) FROM queen.held_groups) FROM queen.log_consumers WHERE may_be_held`, int64(0))
 }
+
+func TestDeletingAGroupDoesNotDeadlockWithAHold(t *testing.T) {
+	r := enginetest.NewRace(t, fillFour, register, popOne, holdFor("task", "1"))
+	r.A.Exec(t, enginetest.Begin)
+	r.A.Exec(t, `SELECT FROM queen.log_consumers FOR UPDATE`) // as the hold of a key does before it writes
+	r.Blocked(r.B, `SELECT queen.delete_consumer_group_v1('g')`)
+	r.Wants(r.A, holdFor("key", "3600000"), true)
+	r.A.Exec(t, enginetest.Commit)
+	r.Done(r.B)
+	r.Wants(r.B, `SELECT count(*) FROM queen.held_partitions WHERE held_until > clock_timestamp()`, int64(0))
+}

@@ -75,7 +75,6 @@ BEGIN
         SELECT m.id FROM unnest(v_queue_ids) u (id), LATERAL (
             SELECT x.id FROM queen.consumer_groups_metadata x WHERE x.queue_id = u.id AND x.consumer_group = p_group OFFSET 0
         ) m);
-    PERFORM queen._lift_holds(u.id, p_group) FROM unnest(v_queue_ids) u (id);
     IF v_delete_metadata THEN
         DELETE FROM queen.consumer_groups_metadata m WHERE m.id = ANY (v_subscription_ids);
         DELETE FROM queen.consumer_groups_metadata m
@@ -94,6 +93,7 @@ BEGIN
     WHERE m.id = ANY (v_subscription_ids);
     v_queue_ids := ARRAY(SELECT u.id FROM unnest(v_queue_ids) u (id) WHERE u.id <> ALL (v_large_ids));
     v_count := queen._delete_cursors(ARRAY(SELECT p.id FROM queen.log_partitions p WHERE p.queue_id = ANY (v_queue_ids)), p_group);
+    PERFORM queen._lift_holds(u.id, p_group) FROM unnest(v_queue_ids || v_large_ids) u (id); -- their rows follow the cursors in the lock order
     -- The time is read after the cursors are gone or the group is paused, so it is later than every message that the group
     -- has completed.
     INSERT INTO queen.deleted_groups (queue_id, consumer_group, deleted_at)
