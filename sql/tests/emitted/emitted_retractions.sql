@@ -97,5 +97,20 @@ BEGIN
     PERFORM pg_temp.batch('numbered', 2, 0, '[7]'), pg_temp.batch('numbered', 2, 0, '[7]');
     PERFORM pg_temp.is(pg_temp.batch('numbered', 1, 2, '[2]'), 'dropped', 'late');
     PERFORM pg_temp.is(pg_temp.emitted(v_ref, v_cursor), '- 7', 'the second run');
+    PERFORM pg_temp.batch('numbered', 3, 0, '[]');
+    PERFORM pg_temp.is(pg_temp.batch('numbered', 2, 0, '[7]'), 'dropped', 'late, after a run without values');
+    PERFORM pg_temp.batch('numbered', 3, 1, '[8]');
+    PERFORM pg_temp.is(pg_temp.emitted(v_ref, v_cursor), '- 8', 'the third run');
+END $$;
+
+-- A pop by labels retracts too.
+DO $$
+DECLARE
+    v_ref text := pg_temp.start('labelled');
+BEGIN
+    PERFORM queen.configure_queue_v1('labelled', '{"namespace": "shop"}');
+    PERFORM pg_temp.emit('labelled', '[1]'), pg_temp.end_job('labelled', 0, 'failed'), pg_temp.pass('1 day');
+    PERFORM pg_temp.is((SELECT count(*) FROM queen.pop_discovery_v2('shop')), 1::bigint, 'delivered');
+    PERFORM pg_temp.is(pg_temp.emitted(v_ref), '', 'by labels');
 END $$;
 ROLLBACK;

@@ -85,6 +85,9 @@ BEGIN
         END IF;
         r_found := queen._search(r_queue);
         CONTINUE WHEN coalesce(cardinality(r_found.slices), 0) = 0;
+        IF r_queue.has_emitted THEN
+            PERFORM queen._retract_earlier_runs(r_queue, r_found.slices);
+        END IF;
         slices := slices || r_found.slices;
         EXIT WHEN r_found.is_full OR queen._is_open_lease(slices[1].lease_id); -- no other queue can continue that
     END LOOP;

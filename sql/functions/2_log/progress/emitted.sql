@@ -31,11 +31,18 @@ END $$;
 
 /*
  * Replaces all rows of a step with one retraction, unless that is all it has. The retraction also stands for the step's earlier
- * ones, so a job that runs very often does not accumulate them.
+ * ones, so a job that runs very often does not accumulate them. With p_lease_id and p_run, it precedes the first batch of that
+ * run, so that a late batch of an earlier run is recognized even if this one stores no value.
  *
  * Bounds:    the rows of the step.
  */
-CREATE OR REPLACE FUNCTION queen._retract_emitted(p_journal_id uuid, p_journal_offset bigint, p_step text) RETURNS void
+CREATE OR REPLACE FUNCTION queen._retract_emitted(
+    p_journal_id uuid,
+    p_journal_offset bigint,
+    p_step text,
+    p_lease_id text DEFAULT NULL,
+    p_run bigint DEFAULT NULL
+) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_retraction queen.job_emitted;
@@ -53,6 +60,9 @@ BEGIN
     r_retraction.step := p_step;
     r_retraction.kind := 'retraction';
     r_retraction.item_count := 1;
+    r_retraction.lease_id := p_lease_id;
+    r_retraction.run := p_run;
+    r_retraction.batch := -1;
     PERFORM queen._append_emitted(r_retraction); -- first, because the last row may be among those that it replaces
     DELETE FROM queen.job_emitted e WHERE e.ctid = ANY (v_replaced);
 END $$;

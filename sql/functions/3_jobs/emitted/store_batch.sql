@@ -106,7 +106,7 @@ BEGIN
         r_batch.batch := CASE WHEN v_is_same_lease THEN r_latest.batch + 1 ELSE 0 END;
     END IF;
     IF NOT v_is_same_lease OR r_batch.run > r_latest.run THEN
-        PERFORM queen._retract_emitted(r_journal.partition_id, r_journal."offset", r_batch.step);
+        PERFORM queen._retract_emitted(r_journal.partition_id, r_journal."offset", r_batch.step, r_batch.lease_id, r_batch.run);
     ELSIF r_batch.run < r_latest.run OR r_latest.kind = 'truncation' THEN
         RETURN false;
     ELSIF r_batch.batch <= r_latest.batch THEN
