@@ -49,6 +49,8 @@ BEGIN
     END LOOP;
     PERFORM pg_temp.is(cardinality(v_items), 17, 'items'), pg_temp.is(v_items[16] ->> 'value' = v_mebibyte, true, 'the last value');
     PERFORM pg_temp.is(v_items[17] ->> 'truncated', 'true', 'the last item');
+    PERFORM pg_temp.is((SELECT count(*) FROM queen.log_follow_jobs_v1(
+        to_json(array_fill(json_build_object('reference', v_ref, 'wants_values', true, 'is_due', true), '{9}')))), 8::bigint, 'pages in one statement');
     PERFORM pg_temp.run_again('large');
     PERFORM pg_temp.is(pg_temp.emit('large', '[4]'), 'true', 'the next run');
     PERFORM pg_temp.is(pg_temp.emitted(v_ref, v_page ->> 'cursor'), '- 4', 'the next run');
@@ -64,8 +66,26 @@ BEGIN
     v_page := queen.read_emitted_v1(v_ref);
     PERFORM pg_temp.is(concat_ws(' ', json_array_length(v_page -> 'items'), v_page ->> 'more', v_page ->> 'ended'), '1000 true false', 'first page');
     PERFORM pg_temp.is(pg_temp.emitted(v_ref, v_page ->> 'cursor'), '2 .', 'second page');
+    PERFORM pg_temp.is(pg_temp.emitted(v_ref, '1001'), '.', 'the last cursor');
+    PERFORM pg_temp.is(pg_temp.refusal(format('SELECT queen.read_emitted_v1(%L, ''1002'')', v_ref)),
+        'QN400 after after is not the cursor of an item of this job', 'the cursor of a job with more items');
     PERFORM pg_temp.enqueue('pages', 1, '[{"delayMs": 60000}]');
     PERFORM pg_temp.is(pg_temp.emitted((pg_temp.job('pages', 1)).reference), '', 'scheduled');
+END $$;
+
+-- One reader's error does not fail the statement that it shares with others.
+DO $$
+DECLARE
+    v_deep text := pg_temp.start('deep');
+    v_flat text := pg_temp.start('flat');
+BEGIN
+    PERFORM pg_temp.emit('deep', (repeat('[', 5000) || repeat(']', 5000))::json), pg_temp.emit('flat', '[1]');
+    SET LOCAL max_stack_depth = '200kB'; -- a read is nested more deeply than the call that has stored the value
+    PERFORM pg_temp.is(string_agg(coalesce(news.page #>> '{items,0,value}', 'error'), ' '), 'error error error 1', 'answers')
+    FROM queen.log_follow_jobs_v1((
+        SELECT json_agg(json_build_object('reference', f.reference, 'after', f.after, 'wants_values', true, 'is_due', true))
+        FROM (VALUES (v_deep, '0'), ('eA', '0'), (v_flat, '2'), (v_flat, '0')) f (reference, after))) news;
+    RESET max_stack_depth;
 END $$;
 
 -- Plaintext is refused on an encrypted queue, and another tenant neither reads nor writes.
@@ -101,6 +121,7 @@ BEGIN
     PERFORM pg_temp.is(pg_temp.emitted(v_ref), 'a:1 .', 'completed');
     PERFORM pg_temp.retain('retained');
     PERFORM pg_temp.is((SELECT count(*) FROM queen.job_emitted), 0::bigint, 'after retention');
+    PERFORM pg_temp.is(pg_temp.emitted(v_ref, '1'), '.', 'the reader of a deleted job ends');
 
     PERFORM pg_temp.start('deleted');
     PERFORM pg_temp.is(pg_temp.emit('deleted', '[1]'), 'true', 'emitted');

@@ -48,6 +48,7 @@ END $$;
  * Returns the result of read_emitted_v1 for a job whose status is from the same snapshot.
  *
  * Bounds:    whole batches, until it has 1000 items or 1 MiB.
+ * Raises:    QN400 for a position that the job has not reached, because its reader would miss the items up to there.
  */
 CREATE OR REPLACE FUNCTION queen._emitted_page(r_job queen.job_row_v2, r_key queen._journal_key, p_after bigint) RETURNS json
 LANGUAGE plpgsql STABLE AS $$
@@ -70,6 +71,11 @@ BEGIN
         v_bytes := v_bytes + greatest(r_row.bytes, 0);
         v_position := r_row.position;
     END LOOP;
+    -- A standby may not have the reader's last item yet.
+    IF NOT FOUND AND p_after > 0 AND r_job.state <> 'unknown' AND NOT pg_is_in_recovery() THEN
+        PERFORM queen._raise('QN400', 'after is not the cursor of an item of this job', 'after')
+        WHERE NOT EXISTS (SELECT FROM queen._emitted_head(r_key.partition_id, r_key."offset") head WHERE head.position = p_after);
+    END IF;
     RETURN json_build_object('items', v_items, 'cursor', v_position::text, 'more', v_has_more, 'state', r_job.state,
         'ended', NOT v_has_more AND r_job.state IN ('completed', 'dead_letter', 'canceled', 'unknown'));
 END $$;
@@ -93,7 +99,7 @@ BEGIN
     r_news.version := to_hex(hashtextextended(
         concat_ws('/', r_job.state, r_job.attempts, extract(epoch FROM r_job.run_at), r_job.output_pending, r_job.progress) COLLATE "C", 0));
     RETURN r_news;
-EXCEPTION WHEN SQLSTATE 'QN400' THEN
+EXCEPTION WHEN SQLSTATE 'QN400' OR statement_too_complex THEN -- the latter for a value that is nested too deeply
     GET STACKED DIAGNOSTICS r_news.error = MESSAGE_TEXT, r_news.field = PG_EXCEPTION_DETAIL;
     r_news.version := '';
     RETURN r_news;
