@@ -2,7 +2,8 @@
 // for the news of all of them, so their number does not affect the rate of statements. It keeps nothing between requests.
 //
 // Each statement looks for new values of every job, which costs one index lookup. A status costs far more, so each statement reads
-// only those that are oldest: statusesPerCheck, and any that is older than maxStatusAge.
+// only those of new requests and those that are oldest: minStatuses, and up to maxStatuses that are older than maxStatusAge.
+// A statement has a limited number of answers, which go to the requests that have waited longest for one.
 package following
 
 import (
@@ -27,8 +28,9 @@ const (
 	// job, because many jobs end within milliseconds. It is never shorter than the previous statement.
 	shortestPause, longestPause = 10 * time.Millisecond, 60 * time.Millisecond
 
-	statusesPerCheck = 16
-	maxStatusAge     = time.Second
+	// maxStatuses leaves half of a statement's answers to new requests and new values, however many requests are idle.
+	minStatuses, maxStatuses = 16, 128
+	maxStatusAge             = time.Second
 )
 
 // Database runs a call that only reads.
@@ -86,11 +88,12 @@ func (a answer) isNewTo(f Follower) bool {
 	return a.err != nil || a.Version != f.Version || a.Page != nil && a.Page.Cursor != cmp.Or(f.After, "0")
 }
 
-// waiter is a request that waits. Tracker.mu guards latest and answeredAt.
+// waiter is a request that waits. Tracker.mu guards latest, isAnswered and since.
 type waiter struct {
 	Follower
 	latest     answer
-	answeredAt time.Time     // zero before the first answer
+	isAnswered bool
+	since      time.Time     // of the latest answer, or else of the request
 	hasNews    chan struct{} // closed when latest is final
 }
 
@@ -152,7 +155,7 @@ func (t *Tracker) hurry() {
 }
 
 func (t *Tracker) enter(f Follower) *waiter {
-	w := &waiter{Follower: f, hasNews: make(chan struct{})}
+	w := &waiter{Follower: f, since: time.Now(), hasNews: make(chan struct{})}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.waiters[w] = struct{}{}
@@ -167,7 +170,7 @@ func (t *Tracker) leave(w *waiter) (latest answer, isAnswered bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	delete(t.waiters, w)
-	return w.latest, !w.answeredAt.IsZero()
+	return w.latest, w.isAnswered
 }
 
 // run makes the statements until no request waits.
@@ -198,9 +201,9 @@ func (t *Tracker) timeToNextCheck() time.Duration {
 func (t *Tracker) collect() (waiters []*waiter, questions []question) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	oldestFirst := slices.SortedFunc(maps.Keys(t.waiters), func(a, b *waiter) int { return a.answeredAt.Compare(b.answeredAt) })
+	oldestFirst := slices.SortedFunc(maps.Keys(t.waiters), func(a, b *waiter) int { return a.since.Compare(b.since) })
 	for i, w := range oldestFirst {
-		isDue := i < statusesPerCheck || time.Since(w.answeredAt) >= maxStatusAge
+		isDue := !w.isAnswered || i < minStatuses || i < maxStatuses && time.Since(w.since) >= maxStatusAge
 		if isDue || w.latest.JournalID != nil {
 			waiters = append(waiters, w)
 			questions = append(questions, question{w.Follower, isDue, w.latest.JournalID, w.latest.JournalOffset})
@@ -216,7 +219,7 @@ func (t *Tracker) deliver(waiters []*waiter, answers map[int]answer, took time.D
 	t.checkedAt, t.checkTime, t.pause = time.Now(), took, min(t.pause+t.pause/2, longestPause)
 	for i, found := range answers {
 		w := waiters[i]
-		w.latest, w.answeredAt = found, t.checkedAt
+		w.latest, w.isAnswered, w.since = found, true, t.checkedAt
 		if found.isNewTo(w.Follower) {
 			delete(t.waiters, w)
 			close(w.hasNews)
