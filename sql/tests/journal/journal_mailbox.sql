@@ -104,7 +104,10 @@ BEGIN
 
     -- A run that follows a lost completion can receive again.
     v_ref := pg_temp.start_chat('repeated');
-    PERFORM pg_temp.is(pg_temp.end_mailbox('repeated'), 0, 'empty'), pg_temp.is(pg_temp.receive('repeated', 'new'), 'waiting', 'new code');
+    PERFORM pg_temp.is(pg_temp.end_mailbox('repeated'), 0, 'empty');
+    PERFORM pg_temp.is(queen.log_await_entry_v1(h.partition_id, h.at, h.lease_id, 'patch', 'new', p_call => 1) #>> '{entry,value}', 'true',
+        'the worker''s closing is no call of the function') FROM held h WHERE h.queue = 'repeated';
+    PERFORM pg_temp.is(pg_temp.receive('repeated', 'new'), 'waiting', 'new code');
     PERFORM pg_temp.is(pg_temp.send(v_ref, '1'), 'accepted', 'new code');
 
     v_ref := pg_temp.start_chat('deleted');
@@ -160,6 +163,14 @@ BEGIN
     END LOOP;
 END $$;
 
+-- A worker from before the task had steps learns that a job has a value, even if no job has run a step yet.
+DO $$
+BEGIN
+    PERFORM queen.define_job_queue_v1('upgraded'), queen.define_job_queue_v1('upgraded', '{"jobs": {"mailbox": true}}');
+    PERFORM queen.send_to_job_v1(queen.enqueue_v1('upgraded', '0'), '1');
+    PERFORM pg_temp.is((SELECT cardinality(s.journaled) FROM queen.log_claim_v1('upgraded', '__QUEUE_MODE__') s), 1, 'hasJournal');
+END $$;
+
 -- A delayed job keeps its values when it is rescheduled or debounced.
 DO $$
 DECLARE
@@ -184,6 +195,8 @@ DECLARE
     v_large json := to_json(repeat('x', 1048574));
 BEGIN
     PERFORM pg_temp.is(pg_temp.send(pg_temp.start('plain'), '1'), 'QN409 reference the task "plain" has no mailbox', 'no mailbox');
+    PERFORM pg_temp.is(left(pg_temp.refusal($q$SELECT queen.define_job_queue_v1('latest',
+        '{"ordered": true, "conflation": true, "jobs": {"mailbox": true}}')$q$), 18), 'QN400 jobs.mailbox', 'a replaced job would complete');
     PERFORM pg_temp.is(left(pg_temp.send(v_ref, '1', id), 8), 'QN400 id', 'id') FROM unnest(ARRAY['', E'a\n', repeat('x', 256)]) id;
     PERFORM pg_temp.is(left(pg_temp.send(v_ref, NULL), 11), 'QN400 value', 'NULL');
     PERFORM pg_temp.is(left(pg_temp.send(v_ref, to_json(repeat('x', 1048575))), 11), 'QN413 value', 'one value');

@@ -74,6 +74,9 @@ BEGIN
         queen._check_task_schedules(nullif(p_definition -> 'schedules', 'null'));
     IF jsonb_typeof(p_definition -> 'conflation') NOT IN ('boolean', 'null') THEN
         PERFORM queen._raise('QN400', 'conflation must be true or false', 'conflation');
+    ELSIF p_definition @> '{"conflation": true, "jobs": {"mailbox": true}}' THEN
+        PERFORM queen._raise('QN400', 'a task with one run for each key cannot have a mailbox, because a job that a newer one '
+            'replaces would not read its values', 'jobs.mailbox');
     END IF;
     IF p_definition -> 'retryLimit' < '0' AND p_definition -> 'retryLimit' <> 'null' THEN
         PERFORM queen._raise('QN400', 'retryLimit must not be negative', 'retryLimit');
@@ -115,6 +118,8 @@ LANGUAGE sql VOLATILE AS $$
     WHERE q.id = r_queue.id AND NOT q.records_completions;
     UPDATE queen.queues q SET checks_own_calls = NOT q.checks_own_calls
     WHERE q.id = r_queue.id AND q.checks_own_calls <> queen._checks_own_calls(p_definition #> '{jobs,parameters}');
+    -- A value can precede every step, and from then on a pop must tell a worker without steps to leave the job.
+    UPDATE queen.queues q SET has_journals = true WHERE q.id = r_queue.id AND NOT q.has_journals AND p_definition -> 'jobs' ? 'mailbox';
     INSERT INTO queen.queue_definitions (tenant_id, queue, queue_id, definition, created_queue)
     VALUES (r_queue.tenant_id, r_queue.name, r_queue.id, p_definition, p_created_queue)
     ON CONFLICT (tenant_id, queue) DO UPDATE

@@ -19,7 +19,7 @@ BEGIN
                 rank() OVER (PARTITION BY queen._call_of(e) ORDER BY e.position) > 1 AS was_inserted
             FROM queen.job_journal e
             WHERE e.partition_id = j.journal_id AND e."offset" = j.journal_offset AND NOT queen._is_sent(e.kind)
-              AND e.kind NOT IN ('patch', 'hook', 'rewind')
+              AND e.kind NOT IN ('patch', 'hook', 'rewind', 'mailbox_end')
         ), reached_spawns AS (
             -- A replay skips the generator of a completed spawn, so it has also reached the entries from before that spawn's end.
             -- That does not hold for a spawn which later code has inserted before an existing entry, and which shares its number.
