@@ -105,3 +105,15 @@ func TestHookWaitsForAValueThatIsBeingSent(t *testing.T) {
 	runChecks(r)
 	require.Equal(t, 1, enginetest.Scalar[int](t, r.DB, hooks))
 }
+
+// The snapshot shows neither the cancellation nor the hook, which would never see the value.
+func TestASenderWithAnOldSnapshotFailsAfterACancellation(t *testing.T) {
+	r := newMailboxRace(t)
+	r.A.Exec(t, "BEGIN ISOLATION LEVEL REPEATABLE READ")
+	r.A.Exec(t, "SELECT FROM held")
+	r.Exec(`SELECT queen.cancel_job_v2(h.reference) FROM held h`)
+	r.Exec(postponeJob)
+	runChecks(r)
+	r.A.Go(fmt.Sprintf(sendValue, 1))
+	r.Fails(r.A, "40001")
+}

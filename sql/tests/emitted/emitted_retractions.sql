@@ -103,6 +103,22 @@ BEGIN
     PERFORM pg_temp.is(pg_temp.emitted(v_ref, v_cursor), '- 8', 'the third run');
 END $$;
 
+-- The first delivery of a redrive retracts, also on a pop's short path and in a queue that has had no values.
+DO $$
+DECLARE
+    v_queue text;
+    v_ref text;
+BEGIN
+    FOREACH v_queue IN ARRAY '{origin,destination}'::text[] LOOP
+        PERFORM queen.define_job_queue_v1(v_queue);
+        v_ref := pg_temp.start(CASE v_queue WHEN 'origin' THEN v_queue ELSE 'moved' END);
+        PERFORM pg_temp.emit(j.queue, '[1]'), pg_temp.end_job(j.queue, 0, 'dlq') FROM queen.get_job_v2(v_ref) j;
+        PERFORM FROM queen.get_job_v2(v_ref) j, queen.replay_dead_letter_v1(j.dead_letter_id, v_queue, p_only_group => false);
+        PERFORM pg_temp.is((SELECT count(*) FROM queen.pop_v2(v_queue, p_partition => 'p')), 1::bigint, v_queue);
+        PERFORM pg_temp.is(pg_temp.emitted(v_ref), '', 'redriven to ' || v_queue);
+    END LOOP;
+END $$;
+
 -- A pop by labels retracts too.
 DO $$
 DECLARE

@@ -97,6 +97,8 @@ BEGIN
     PERFORM pg_temp.emit('private', '[1]');
     PERFORM pg_temp.is(queen.read_emitted_v1(v_ref, p_tenant_id => v_other)::jsonb - 'cursor',
         '{"items": [], "more": false, "state": "unknown", "ended": true}', 'read');
+    PERFORM pg_temp.is((SELECT news.page ->> 'state' FROM queen.log_follow_jobs_v1(json_build_array(json_build_object(
+        'tenant_id', v_other, 'reference', v_ref, 'wants_values', true, 'is_due', true))) news), 'unknown', 'follow');
     PERFORM pg_temp.is(queen.log_emit_v1(json_build_array(json_build_object('partition_id', h.partition_id, 'offset', h.at, 'lease_id', h.lease_id,
         'step', '', 'run', 0, 'batch', 1, 'items', '[2]', 'sizes', '{1}')), v_other) -> 0 ->> 'status', 'lease_lost', 'write')
     FROM held h WHERE h.queue = 'private';

@@ -145,6 +145,8 @@ BEGIN
     PERFORM queen.hold_jobs_v1(pg_temp.partition_id(q), pg_temp.lease_of(q, 0), h, 600000, 'g') FROM unnest('{key,task}'::text[]) h;
     PERFORM pg_temp.is(pg_temp.claim(q, 1) || pg_temp.pop(q, 1, p_auto_ack => true), '', 'every kind of pop');
     PERFORM pg_temp.is((SELECT count(*) FROM queen.pop_v2(q, 10, 'other')), 3, 'another group');
+    PERFORM queen.set_group_controls_v1(q, 'other', '{"paused": false}');
+    PERFORM pg_temp.is(pg_temp.claim(q, 1), '', 'after another group has been resumed');
     PERFORM queen.delete_consumer_group_v1('g');
     PERFORM queen.log_subscribe_v1(q, 'g', 'all');
     PERFORM pg_temp.is(pg_temp.pop(q, 10), '0 1 2', 'a new group of the same name');
