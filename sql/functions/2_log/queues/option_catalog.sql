@@ -1,4 +1,4 @@
--- Defines the queue options for all code that parses, defaults, stores or displays them. docs/contributing.md describes
+-- Defines the queue options for all code that parses, defaults, stores or displays them. README.md describes
 -- how to add one.
 CREATE OR REPLACE FUNCTION queen._option_catalog() RETURNS SETOF queen.option_row
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
