@@ -89,30 +89,34 @@ func jobCmd(action client.JobAction, cmd *cobra.Command) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		job, err := applyToJob(cmd.Context(), c, action, reference, *group, force)
+		job, retried, err := applyToJob(cmd.Context(), c, action, reference, *group, force)
 		if other := selector.djangoReference(); err == nil && job.State == "unknown" && other != "" {
-			job, err = applyToJob(cmd.Context(), c, action, other, *group, force)
+			job, retried, err = applyToJob(cmd.Context(), c, action, other, *group, force)
 		}
 		if err != nil {
 			return fmt.Errorf("job %s: %w", action, err)
 		}
-		if err := format.Print(cmd, job, func() term.Table { return jobTable(job) }); err != nil {
+		if err := format.Print(cmd, job, func() term.Table { return jobTable(job) }); err != nil || retried {
 			return err
 		}
 		return withoutEffect(action, job)
 	})
 }
 
-// applyToJob returns the status of a job after an action. It does not retry a job that would only wait again.
-func applyToJob(ctx context.Context, c client.Client, action client.JobAction, reference, group string, force bool) (wire.Job, error) {
+// applyToJob returns the status of a job after an action. It does not retry a job that would only wait again. retried
+// says that it has ended a delay, which the status cannot show: a postponed job is pending afterward.
+func applyToJob(ctx context.Context, c client.Client, action client.JobAction, reference, group string, force bool) (job wire.Job, retried bool, err error) {
 	if force {
-		return c.ForceCancel(ctx, reference, group)
+		job, err = c.ForceCancel(ctx, reference, group)
+		return job, false, err
 	} else if action == client.JobRetry {
-		if job, err := c.Job(ctx, client.JobStatus, reference, group); err != nil || isSuspended(job) {
-			return job, err
+		if job, err = c.Job(ctx, client.JobStatus, reference, group); err != nil || isSuspended(job) {
+			return job, false, err
 		}
+		retried = job.State == "retrying"
 	}
-	return c.Job(ctx, action, reference, group)
+	job, err = c.Job(ctx, action, reference, group)
+	return job, retried, err
 }
 
 func isSuspended(job wire.Job) bool {

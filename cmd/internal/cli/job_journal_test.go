@@ -221,3 +221,15 @@ func TestJobRetryLeavesAWaitUnchanged(t *testing.T) {
 		require.Contains(s.t, s.run(0, "job retry --task Q --yes -o table"), "0 jobs made ready")
 	})
 }
+
+// Postpone counts no attempt, so the job is pending after its retry, like one that had nothing to retry.
+func TestJobRetryEndsAPostponement(t *testing.T) {
+	eachBackend(t, func(s session) {
+		_, _, lease := s.startWithSteps()
+		s.post("ack", object{"partitionId": lease["partitionId"], "leaseId": lease["leaseId"], "transactionId": s.name,
+			"status": "unstarted", "retryAfterMs": 3_600_000})
+		require.Regexp(s.t, `state: +postponed`, s.run(0, "job status Q -o table"))
+		s.run(0, "job retry Q")
+		s.run(0, "pop Q")
+	})
+}
