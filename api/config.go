@@ -212,7 +212,7 @@ func (c Config) check() error {
 		return errors.New("FILE_BUFFER_FLUSH_MS, FILE_BUFFER_MAX_BATCH and FILE_BUFFER_EVENTS_PER_FILE must be positive")
 	}
 	if c.ReadOnly && c.BufferDir != "" {
-		return errors.New("a read-only server cannot replay a spool: unset FILE_BUFFER_DIR")
+		return errors.New("a read-only server cannot store the messages of a spool: unset FILE_BUFFER_DIR")
 	}
 	if c.TenancyHeader && !c.TrustedProxy {
 		return errors.New("QUEEN_TENANCY_HEADER=true lets every client choose its tenant: only a proxy that sets x-queen-tenant itself may reach the server, confirm that with QUEEN_KV_TRUSTED_PROXY=true")

@@ -98,8 +98,8 @@ func newDLQReplayCmd() *cobra.Command {
 	var to client.ReplayOptions
 	cmd := &cobra.Command{
 		Use:   "replay ID",
-		Short: "Move one dead letter back to its queue",
-		Long: `Replay is a redrive of a single dead letter.
+		Short: "Redrive one dead letter",
+		Long: `This command redrives one dead letter; "regent dlq redrive" does that for many.
 It atomically appends the message to its partition, with transactionId
 dlq:ID, and deletes the dead letter. Only the group that failed receives the
 new message, whose header regent-original-transaction-id has the earlier id.

@@ -55,7 +55,7 @@ func newMessageRetryCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "retry PARTITION-ID TRANSACTION-ID",
 		Short: "Move the newest dead letter of a message back to its queue",
-		Long: `Retry redrives the newest dead letter of a message, like "regent dlq replay".
+		Long: `Retry redrives the newest dead letter of a message.
 Only the group that failed receives it, unless you give --all-groups.
 ` + messageAddressText,
 		Args: cobra.ExactArgs(2),

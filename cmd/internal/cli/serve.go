@@ -92,8 +92,8 @@ afterwards:
 
   FILE_BUFFER_DIR               spool directory, one per server (unset: no spool)
   REGENT_FILE_BUFFER_MAX_BYTES  size limit, 0 for none (1073741824); 503 when full
-  FILE_BUFFER_FLUSH_MS          interval between replay checks (100)
-  FILE_BUFFER_MAX_BATCH         messages per replay call (100)
+  FILE_BUFFER_FLUSH_MS          interval between checks of the spool (100)
+  FILE_BUFFER_MAX_BATCH         spooled messages stored in one call (100)
   FILE_BUFFER_EVENTS_PER_FILE   messages per spool file (10000)
 
 Each spool keeps only its own order. A job of order_by or one_run_per is therefore
