@@ -97,5 +97,36 @@ BEGIN
     PERFORM pg_temp.batch('numbered', 2, 0, '[7]'), pg_temp.batch('numbered', 2, 0, '[7]');
     PERFORM pg_temp.is(pg_temp.batch('numbered', 1, 2, '[2]'), 'dropped', 'late');
     PERFORM pg_temp.is(pg_temp.emitted(v_ref, v_cursor), '- 7', 'the second run');
+    PERFORM pg_temp.batch('numbered', 3, 0, '[]');
+    PERFORM pg_temp.is(pg_temp.batch('numbered', 2, 0, '[7]'), 'dropped', 'late, after a run without values');
+    PERFORM pg_temp.batch('numbered', 3, 1, '[8]');
+    PERFORM pg_temp.is(pg_temp.emitted(v_ref, v_cursor), '- 8', 'the third run');
+END $$;
+
+-- The first delivery of a redrive retracts, also on a pop's short path and in a queue that has had no values.
+DO $$
+DECLARE
+    v_queue text;
+    v_ref text;
+BEGIN
+    FOREACH v_queue IN ARRAY '{origin,destination}'::text[] LOOP
+        PERFORM queen.define_job_queue_v1(v_queue);
+        v_ref := pg_temp.start(CASE v_queue WHEN 'origin' THEN v_queue ELSE 'moved' END);
+        PERFORM pg_temp.emit(j.queue, '[1]'), pg_temp.end_job(j.queue, 0, 'dlq') FROM queen.get_job_v2(v_ref) j;
+        PERFORM FROM queen.get_job_v2(v_ref) j, queen.replay_dead_letter_v1(j.dead_letter_id, v_queue, p_only_group => false);
+        PERFORM pg_temp.is((SELECT count(*) FROM queen.pop_v2(v_queue, p_partition => 'p')), 1::bigint, v_queue);
+        PERFORM pg_temp.is(pg_temp.emitted(v_ref), '', 'redriven to ' || v_queue);
+    END LOOP;
+END $$;
+
+-- A pop by labels retracts too.
+DO $$
+DECLARE
+    v_ref text := pg_temp.start('labelled');
+BEGIN
+    PERFORM queen.configure_queue_v1('labelled', '{"namespace": "shop"}');
+    PERFORM pg_temp.emit('labelled', '[1]'), pg_temp.end_job('labelled', 0, 'failed'), pg_temp.pass('1 day');
+    PERFORM pg_temp.is((SELECT count(*) FROM queen.pop_discovery_v2('shop')), 1::bigint, 'delivered');
+    PERFORM pg_temp.is(pg_temp.emitted(v_ref), '', 'by labels');
 END $$;
 ROLLBACK;

@@ -73,6 +73,9 @@ BEGIN
         PERFORM pg_temp.hold(q, 0, 'key', 10), pg_temp.hold(q, 0, 'task', 10);
         PERFORM queen.set_group_controls_v1(q, NULL, '{"maxConcurrency": 9}'), queen.define_job_queue_v1(q, '{"retryLimit": 2}');
         PERFORM pg_temp.is(pg_temp.take(q), '', 'neither a new limit nor a deployment lifts a hold');
+        PERFORM queen.set_group_controls_v1(q, NULL, queen.get_group_controls_v1(q)::jsonb || '{"maxConcurrency": 8}');
+        PERFORM queen.set_group_controls_v1(q, NULL, '{"paused": false, "maxConcurrency": 7}');
+        PERFORM pg_temp.is(pg_temp.take(q), '', 'nor do controls that are sent back');
         DELETE FROM queen.queue_changes;
         EXECUTE format(v_lift, q);
         ASSERT EXISTS (SELECT FROM queen.queue_changes c WHERE c.queue = q), 'servers are told';
@@ -80,6 +83,12 @@ BEGIN
         PERFORM pg_temp.is(pg_temp.take(q), '1 2', v_lift);
         PERFORM pg_temp.is(pg_temp.hold(q, 0, 'task', 1), 1, 'a lifted hold does not lengthen the next');
     END LOOP;
+
+    q := 'resumed with a limit';
+    PERFORM pg_temp.begin(q, '{}', '[{}]');
+    PERFORM pg_temp.hold(q, 0, 'task', 10), queen.set_group_controls_v1(q, NULL, '{"paused": true}');
+    PERFORM queen.set_group_controls_v1(q, NULL, '{"paused": false, "maxConcurrency": 7}');
+    PERFORM pg_temp.is(pg_temp.take(q), '1', q);
 
     q := 'paused';
     PERFORM pg_temp.begin(q, '{}', '[{}]');
@@ -136,6 +145,8 @@ BEGIN
     PERFORM queen.hold_jobs_v1(pg_temp.partition_id(q), pg_temp.lease_of(q, 0), h, 600000, 'g') FROM unnest('{key,task}'::text[]) h;
     PERFORM pg_temp.is(pg_temp.claim(q, 1) || pg_temp.pop(q, 1, p_auto_ack => true), '', 'every kind of pop');
     PERFORM pg_temp.is((SELECT count(*) FROM queen.pop_v2(q, 10, 'other')), 3, 'another group');
+    PERFORM queen.set_group_controls_v1(q, 'other', '{"paused": false}');
+    PERFORM pg_temp.is(pg_temp.claim(q, 1), '', 'after another group has been resumed');
     PERFORM queen.delete_consumer_group_v1('g');
     PERFORM queen.log_subscribe_v1(q, 'g', 'all');
     PERFORM pg_temp.is(pg_temp.pop(q, 10), '0 1 2', 'a new group of the same name');
