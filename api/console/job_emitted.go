@@ -32,5 +32,13 @@ func jobEmitted(r *request, j wire.Job) (ui.Node, error) {
 		body = ui.Paragraph("The values of an earlier run were retracted.")
 	}
 	note := ui.Footer("Earlier values may be left out, and long ones are shortened. The command regent job emitted prints all of them.")
-	return ui.Join(body, ui.If(isPartial, note), ui.If(isRunning(j), ui.KeepFollowing()), ui.If(j.State != "completed" && j.State != "canceled", ui.KeepLive())), nil
+	// A job that waits can run and emit at any moment, and a dead letter can be redriven.
+	refresh := ui.KeepFollowing()
+	switch j.State {
+	case "completed", "canceled":
+		refresh = nil
+	case "dead_letter":
+		refresh = ui.KeepLive()
+	}
+	return ui.Join(body, ui.If(isPartial, note), refresh), nil
 }

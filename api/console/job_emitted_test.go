@@ -37,3 +37,11 @@ func TestJobPageShowsItsLatestEmittedValues(t *testing.T) {
 	require.NotContains(t, page.text(), "plan:")
 	require.NotRegexp(t, "data-following|data-live", page.Body.String())
 }
+
+func TestJobPageFollowsTheValuesOfAJobThatWaits(t *testing.T) {
+	s := newSite(t)
+	r, address := s.start("agent")
+	r.emit("plan", 1, "first")
+	r.ack(object{"status": "retry", "retryAfterMs": 3_600_000})
+	require.Contains(t, s.get(address+"&panel=emitted").Body.String(), "data-following")
+}
