@@ -55,7 +55,7 @@ func (a *application) start(ctx context.Context, dsn string, o benchkit.Options)
 		}
 		cfg.URL = a.server.url
 	}
-	if a.process, err = startProcess(ctx, a.command(), cfg); err != nil {
+	if a.process, err = startProcess(ctx, a.program("main"), cfg); err != nil {
 		a.Close()
 		return nil, err
 	}

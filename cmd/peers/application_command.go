@@ -165,7 +165,7 @@ func (a *application) fixture(name string, o benchkit.Options) *benchkit.Fixture
 	return &benchkit.Fixture{Key: key, Fill: func(ctx context.Context, dsn string) error {
 		cfg := a.processConfig(dsn, o)
 		cfg.Install, cfg.Consume = true, false
-		p, err := startProcess(ctx, a.command(), cfg)
+		p, err := startProcess(ctx, a.program("main"), cfg)
 		if err == nil {
 			_, err = p.stop(ctx)
 		}
@@ -176,7 +176,7 @@ func (a *application) fixture(name string, o benchkit.Options) *benchkit.Fixture
 func (f applicationFlags) processConfig(dsn string, o benchkit.Options) processConfig {
 	cfg := processConfig{
 		System: f.systemName, Client: f.client, DSN: dsn, Task: f.task, Backlog: o.Preload, Connections: poolSize,
-		SDK: filepath.Join(f.tree, "bin/bench/sdk/index.js"), Program: regentBinary(f.tree),
+		SDK: f.sdk(), Program: regentBinary(f.tree),
 		Consume: o.Op != "push", Handlers: f.handlers, ReportEvery: o.Preload / progressSteps,
 		Rate: o.Rate, Partitions: f.partitions, Via: f.via, Batches: f.batches, Returns: f.returns, Reconnect: f.reconnect,
 		Keyed: f.keyed, RetentionSeconds: f.retentionSeconds,
@@ -190,19 +190,18 @@ func (f applicationFlags) processConfig(dsn string, o benchkit.Options) processC
 	return cfg
 }
 
-// command returns the application's program, with the client of the tree. .tools/build/bench builds these files.
-func (f applicationFlags) command() *exec.Cmd {
+// sdk returns the compiled TypeScript client of the tree.
+func (f applicationFlags) sdk() string { return filepath.Join(f.tree, "bin/bench/sdk/index.js") }
+
+// program returns one of the language's programs, with the client of the tree. .tools/build/bench builds these files.
+func (f applicationFlags) program(name string) *exec.Cmd {
 	switch f.client {
 	case "go":
-		return exec.Command(filepath.Join(f.tree, "bin/bench/go-app"))
+		return exec.Command(filepath.Join(f.tree, "bin/bench/go-"+name))
 	case "typescript":
-		return exec.Command("node", "cmd/peers/apps/ts/build/cmd/peers/apps/ts/main.js")
+		return exec.Command("node", "cmd/peers/apps/ts/build/cmd/peers/apps/ts/"+name+".js")
 	}
-	program := "main.py"
-	if f.client == "steps" {
-		program = "steps.py"
-	}
-	cmd := exec.Command(".cache/bench-python/bin/python", "cmd/peers/apps/python/"+program)
+	cmd := exec.Command(".cache/bench-python/bin/python", "cmd/peers/apps/python/"+name+".py")
 	// Without cached bytecode, the modules that a client imports at its first request would be compiled during the run.
 	cmd.Env = append(os.Environ(), "PYTHONPATH="+filepath.Join(f.tree, "api/sdk/python"),
 		"PYTHONPYCACHEPREFIX=.cache/bench-python/pycache", "PYTHONDONTWRITEBYTECODE=")

@@ -26,7 +26,7 @@ func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
 	defer stop()
 	root := &cobra.Command{Use: "peers", Short: "Compare Regent with its released version and other queues", SilenceErrors: true, SilenceUsage: true}
-	root.AddCommand(newSuiteCmd(), newApplicationCmd(), newKafkaCmd(), newInstructionsCmd(), newGuardCmd(), newRetentionCmd(), newStepsCmd())
+	root.AddCommand(newSuiteCmd(), newApplicationCmd(), newKafkaCmd(), newInstructionsCmd(), newGuardCmd(), newRetentionCmd(), newStepsCmd(), newStreamsCmd())
 	if err := root.ExecuteContext(ctx); err != nil {
 		fmt.Fprintln(os.Stderr, "peers:", err)
 		os.Exit(1)

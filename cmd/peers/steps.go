@@ -27,7 +27,7 @@ type stepsRun struct {
 }
 
 func newStepsCmd() *cobra.Command {
-	s := &stepsRun{application: &application{applicationFlags: applicationFlags{client: "steps"}}}
+	s := &stepsRun{application: &application{applicationFlags: applicationFlags{client: "python"}}}
 	setup := func(ctx context.Context, dsn string, o benchkit.Options) (_ benchkit.Target, err error) {
 		s.options = o
 		cfg := processConfig{System: s.systemName, DSN: dsn, Via: o.Op, Backlog: s.partitions, Handlers: s.handlers, Connections: poolSize}
@@ -37,7 +37,7 @@ func newStepsCmd() *cobra.Command {
 			}
 			cfg.URL = s.server.url
 		}
-		if s.process, err = startProcess(ctx, s.command(), cfg); err != nil {
+		if s.process, err = startProcess(ctx, s.program("steps"), cfg); err != nil {
 			s.Close()
 		}
 		return s, err

@@ -72,7 +72,7 @@ func TestRunFailsUnlessEveryMessageIsAccountedFor(t *testing.T) {
 
 func TestEveryWorkloadIsComparedWithTheRelease(t *testing.T) {
 	for _, topic := range topics {
-		if topic.name == "steps" {
+		if topic.name == "steps" || topic.name == "streams" {
 			continue // the release has none
 		}
 		for _, w := range topic.workloads {

@@ -19,6 +19,7 @@ var topics = []topic{
 	{"kafka", true, kafkaWorkloads},
 	{"retention", false, retentionWorkloads},
 	{"steps", false, stepWorkloads},
+	{"streams", false, streamWorkloads},
 	{"instructions", false, slices.Concat(instructionWorkloads, unorderedInstructionWorkloads)},
 }
 

@@ -6,7 +6,7 @@ import type { Config, Payload, Queue } from './queues.js';
 const MAX_UNHANDLED = 1000;
 
 /** Returns the microseconds since 1970. */
-const now = (): number => Math.round(1000 * (performance.timeOrigin + performance.now()));
+export const now = (): number => Math.round(1000 * (performance.timeOrigin + performance.now()));
 
 export class Load {
   private pushed = 0;
