@@ -10,6 +10,7 @@ CREATE OR REPLACE FUNCTION queen._lock_emitting_job(p_tenant_id uuid, r_batch qu
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_queue record;
+    v_now timestamptz;
 BEGIN
     SELECT q.id, q.encryption_enabled, q.has_emitted INTO r_queue
     FROM queen._owner(r_batch.partition_id) owner JOIN queen.queues q ON q.id = owner.queue_id WHERE owner.tenant_id = p_tenant_id;
@@ -28,8 +29,8 @@ BEGIN
         PERFORM FROM queen.log_consumers c WHERE c.partition_id = r_batch.partition_id AND c.consumer_group = r_batch.consumer_group
         FOR NO KEY UPDATE;
     END IF;
-    IF NOT EXISTS (
-        SELECT FROM queen._live_delivery(r_batch.partition_id, r_batch.consumer_group, r_batch."offset", r_batch.lease_id, clock_timestamp())) THEN
+    v_now := clock_timestamp(); -- with a volatile argument, _live_delivery would not be inlined, and each call would plan it
+    IF NOT EXISTS (SELECT FROM queen._live_delivery(r_batch.partition_id, r_batch.consumer_group, r_batch."offset", r_batch.lease_id, v_now)) THEN
         PERFORM queen._raise('QN409', 'invalid or expired lease', 'leaseId');
     END IF;
     RETURN r_queue.encryption_enabled IS TRUE;
