@@ -1,5 +1,5 @@
 // Package following serves the requests that wait for the status or the emitted values of a job. One statement at a time looks
-// for the news of all of them, so their number does not affect the rate of statements. It keeps nothing between requests.
+// for the news of all of them, so their number does not affect the rate of statements. Any server can answer the next request.
 //
 // Each statement looks for new values of every job, which costs one index lookup. A status costs far more, so each statement reads
 // only those that are oldest: statusesPerCheck, and any that is older than maxStatusAge.
@@ -71,6 +71,8 @@ type question struct {
 	IsDue         bool       `json:"is_due,omitempty"`
 	JournalID     *uuid.UUID `json:"journal_id,omitempty"`
 	JournalOffset *int64     `json:"journal_offset,omitempty"`
+
+	RunningVersion string `json:"running_version,omitempty"` // see streams
 }
 
 // answer is a row of log_follow_jobs_v1.
@@ -100,6 +102,7 @@ type Tracker struct {
 	tasks    *sync.WaitGroup
 	log      *slog.Logger
 	hurried  chan struct{}
+	streams  streams // only run uses it
 
 	mu        sync.Mutex
 	waiters   map[*waiter]struct{}
@@ -111,7 +114,8 @@ type Tracker struct {
 
 // New returns a Tracker. It has a goroutine in tasks only while requests wait.
 func New(database Database, tasks *sync.WaitGroup, log *slog.Logger) *Tracker {
-	return &Tracker{database: database, tasks: tasks, log: log, hurried: make(chan struct{}, 1), waiters: map[*waiter]struct{}{}, pause: longestPause}
+	return &Tracker{database: database, tasks: tasks, log: log, hurried: make(chan struct{}, 1), streams: streams{},
+		waiters: map[*waiter]struct{}{}, pause: longestPause}
 }
 
 // Waiting returns the number of requests that wait.
@@ -183,7 +187,9 @@ func (t *Tracker) run(ctx context.Context) {
 			return
 		}
 		began := time.Now()
+		t.streams.complete(questions)
 		answers := t.ask(ctx, questions)
+		t.streams.remember(questions, answers)
 		t.deliver(waiters, answers, time.Since(began))
 	}
 }
@@ -203,7 +209,7 @@ func (t *Tracker) collect() (waiters []*waiter, questions []question) {
 		isDue := i < statusesPerCheck || time.Since(w.answeredAt) >= maxStatusAge
 		if isDue || w.latest.JournalID != nil {
 			waiters = append(waiters, w)
-			questions = append(questions, question{w.Follower, isDue, w.latest.JournalID, w.latest.JournalOffset})
+			questions = append(questions, question{Follower: w.Follower, IsDue: isDue, JournalID: w.latest.JournalID, JournalOffset: w.latest.JournalOffset})
 		}
 	}
 	t.isRunning = len(waiters) > 0

@@ -24,7 +24,8 @@ SELECT
     NULL::text AS after,             -- its cursor
     NULL::boolean AS is_due,         -- its job is read even if it has no new values
     NULL::uuid AS journal_id,        -- with journal_offset, from an earlier answer
-    NULL::bigint AS journal_offset
+    NULL::bigint AS journal_offset,
+    NULL::text AS running_version    -- of a recent answer in which the job ran; new items then come with it and without the key
 WHERE false;
 
 CREATE OR REPLACE VIEW queen.job_news_row AS

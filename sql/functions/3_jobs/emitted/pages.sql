@@ -74,6 +74,26 @@ BEGIN
         'ended', NOT v_has_more AND r_job.state IN ('completed', 'dead_letter', 'canceled', 'unknown'));
 END $$;
 
+/*
+ * Returns the next page of a job that its follower has just seen running, without reading the status, which costs several times as
+ * much. Returns NULL if there are no new items. The key comes from the caller, so its tenant is checked.
+ */
+CREATE OR REPLACE FUNCTION queen._running_page(r_follower queen._job_follower) RETURNS json
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_tenant_id uuid := queen._tenant(r_follower.tenant_id);
+    v_after bigint := queen._cursor_position(r_follower.after);
+    r_job queen.job_row_v2;
+BEGIN
+    IF NOT EXISTS (
+        SELECT FROM queen._emitted_head(r_follower.journal_id, r_follower.journal_offset) head, queen._owner(r_follower.journal_id) owner
+        WHERE head.position > v_after AND owner.tenant_id = v_tenant_id) THEN
+        RETURN NULL;
+    END IF;
+    r_job.state := 'running';
+    RETURN queen._emitted_page(r_job, ROW(r_follower.journal_id, r_follower.journal_offset), v_after);
+END $$;
+
 -- Returns one row of log_follow_jobs_v1. An invalid follower must not fail the others.
 CREATE OR REPLACE FUNCTION queen._job_news(r_follower queen._job_follower, p_number integer) RETURNS queen.job_news_row
 LANGUAGE plpgsql STABLE AS $$
@@ -83,6 +103,13 @@ DECLARE
     r_news queen.job_news_row;
 BEGIN
     r_news.follower := p_number;
+    IF r_follower.running_version IS NOT NULL THEN
+        r_news.page := queen._running_page(r_follower);
+    END IF;
+    IF r_news.page IS NOT NULL THEN
+        r_news.version := r_follower.running_version;
+        RETURN r_news;
+    END IF;
     r_job := queen._job_status(queen._tenant(r_follower.tenant_id), r_follower.reference, r_follower.consumer_group);
     IF r_follower.wants_values THEN
         r_key := queen._emitted_key(r_job);
