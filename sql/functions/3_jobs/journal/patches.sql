@@ -13,6 +13,12 @@ CREATE OR REPLACE FUNCTION queen._has_passed(j queen._held_job, p_call integer) 
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     PERFORM pg_advisory_xact_lock(queen._journal_lock(j.journal_id, j.journal_offset));
+    -- A run is usually at the end of its journal, which can be told without sorting the entries.
+    IF NOT EXISTS (
+        SELECT FROM queen.job_journal e
+        WHERE e.partition_id = j.journal_id AND e."offset" = j.journal_offset AND (queen._call_of(e) >= p_call OR e.position = 0)) THEN
+        RETURN false;
+    END IF;
     RETURN EXISTS (
         WITH calls AS MATERIALIZED (
             SELECT e.kind, e.position, e.created_at, e.ended_at, queen._call_of(e) AS call,
