@@ -101,13 +101,15 @@ def dbos_streams(config: Config, worker: ProcessPoolExecutor) -> Stream:
     import sqlalchemy
     from dbos import DBOSClient
 
-    start = functools.partial(worker.submit, start_dbos_workflow, json.dumps(config))
-    start(1, 0).result()  # which creates the tables
+    def start(count: int, until: int) -> str:
+        return worker.submit(start_dbos_workflow, json.dumps(config), count, until).result()
+
+    start(1, 0)  # which creates the tables
     engine = sqlalchemy.create_engine(
         "postgresql+psycopg://", creator=lambda: psycopg.connect(config["dsn"]), pool_size=config["connections"]
     )
     client = DBOSClient(system_database_url=config["dsn"], system_database_engine=engine, use_listen_notify=True)
-    return lambda count, until: client.read_stream(start(count, until).result(), "answer")
+    return lambda count, until: client.read_stream(start(count, until), "answer")
 
 
 def read(values: Iterator[Token]) -> list[Timing]:
