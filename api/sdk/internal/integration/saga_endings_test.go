@@ -3,6 +3,7 @@ package integration
 import (
 	"fmt"
 	"math/rand/v2"
+	"net/http"
 	"slices"
 	"time"
 
@@ -22,6 +23,8 @@ type sagaEnding struct {
 	timeout string
 	// interruption is "stop" or "kill" for a saga that calls awaitInterruption.
 	interruption string
+	// isForced means that the job is interrupted and its hook is skipped, so it keeps its bookings.
+	isForced bool
 	// appliesTo, if set, selects sagas.
 	appliesTo func(*saga) bool
 	// run begins when the job has been enqueued.
@@ -39,18 +42,22 @@ var sagaEndings = []sagaEnding{
 		s.requireJournalInOrder()
 		s.isRepaired.Store(true)
 		s.post("/jobs/"+s.reference+"/redrive", wire.RedriveJobRequest{FromStep: new("order")})
+		s.follow()
 		s.ends("completed")
 	}},
 	{name: "a dead letter that is canceled", fault: failsAlways, refusesUndo: true, run: func(s *saga) {
 		require.Equal(s, "dead_letter", s.awaitEnd())
 		s.isRepaired.Store(true)
+		s.offer(http.StatusOK)
 		s.cancel()
+		s.offer(http.StatusOK, http.StatusConflict)
 		s.eventually("the cancellation", func() bool { return s.state() != "dead_letter" })
 		s.ends("canceled")
 	}},
 
 	{name: "a cancellation at any time", run: func(s *saga) {
 		time.Sleep(rand.N(time.Duration(1+s.stageOf(s.point)) * 200 * time.Millisecond))
+		s.offer(http.StatusOK, http.StatusConflict)
 		s.cancel()
 		s.ends("canceled", "completed")
 	}},
@@ -91,8 +98,17 @@ var sagaEndings = []sagaEnding{
 		s.undoGate.open()
 		s.ends("canceled")
 	}},
+	{name: "a forced cancellation", fault: waitsAtGate, isForced: true, appliesTo: (*saga).isTour, run: func(s *saga) {
+		s.reachPoint()
+		s.post("/jobs/"+s.reference+"/cancel?force=true", struct{}{})
+		s.offer(http.StatusConflict)
+		if s.language.name == "Python" { // nothing interrupts a plain function
+			s.bookingGate.open()
+		}
+		s.ends("canceled")
+	}},
 	{name: "a cancellation of the child", fault: waitsAtGate, appliesTo: func(s *saga) bool { return s.spawnOf(s.point) != "" }, run: func(s *saga) {
-		s.await(s.bookingGate)
+		s.reachPoint()
 		var page wire.ChildPage
 		s.request("GET", "/jobs/"+s.reference+"/children?name="+s.spawnOf(s.point), nil, &page)
 		require.Len(s, page.Children, 1)
@@ -108,7 +124,7 @@ var sagaEndings = []sagaEnding{
 	}},
 
 	{name: "a stop that waits for the response", fault: waitsAtGate, interruption: "stop", run: func(s *saga) {
-		s.await(s.bookingGate)
+		s.reachPoint()
 		s.isReady()
 		<-s.interruption.begun
 		s.bookingGate.open()
@@ -134,8 +150,9 @@ func (s *saga) failsAndUndoes() {
 }
 
 func (s *saga) cancelAtPoint() {
-	s.await(s.bookingGate)
+	s.reachPoint()
 	s.cancel()
+	s.offer(http.StatusConflict)
 }
 
 // stopsAfterPoint checks a job that was canceled during a call that has then succeeded. If nothing follows, it may complete.
@@ -157,7 +174,7 @@ func (s *saga) stopsAfterPoint() {
 }
 
 func (s *saga) continuesAfterInterruption() {
-	s.await(s.bookingGate)
+	s.reachPoint()
 	s.awaitInterruption()
 	s.bookingGate.open()
 	s.ends("completed")

@@ -4,11 +4,13 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -30,6 +32,9 @@ type tour struct {
 	Trip          int          `json:"trip"`
 	Stages        [][]tourPart `json:"stages"`
 	StepTimeoutMs int          `json:"stepTimeoutMs,omitempty"`
+	// ReceivesBefore has the stages before which the tour receives a value. If there are any, it closes its mailbox at the end, and
+	// reports all its values to /read. Its hook reports the unread ones to /unread.
+	ReceivesBefore []int `json:"receivesBefore,omitempty"`
 }
 
 type tourPart struct {
@@ -45,6 +50,10 @@ type serviceCall struct {
 	Item  string `json:"item"`
 	Order string `json:"order"`
 	Trip  int    `json:"trip,omitempty"`
+	// Run identifies the run of a tour's step or child.
+	Run string `json:"run,omitempty"`
+	// Values are those of a report, separated by spaces.
+	Values string `json:"values,omitempty"`
 }
 
 func callService(ctx context.Context, path string, call serviceCall) error {
@@ -61,7 +70,15 @@ func callService(ctx context.Context, path string, call serviceCall) error {
 }
 
 func book(ctx context.Context, item string, trip int, order string) error {
-	return callService(ctx, "/book", serviceCall{item, order, trip})
+	return callService(ctx, "/book", serviceCall{Item: item, Order: order, Trip: trip})
+}
+
+// callAndEmit emits a value before a call, and one after it however it ends. It returns the name of the run, which both contain.
+func callAndEmit(ctx context.Context, path string, call serviceCall) (any, error) {
+	call.Run = rand.Text()
+	check(regent.Emit(ctx, call.Run+" begins"))
+	err := callService(ctx, path, call)
+	return call.Run, cmp.Or(err, regent.Emit(ctx, call.Run+" ends"))
 }
 
 func cancelBooking(ctx context.Context, item, order string) error {
@@ -92,10 +109,10 @@ func (p program) sagas() {
 	worker.Add(BookTrip, options)
 	for prefix, timeout := range map[string]time.Duration{"": 0, "timed-": millis(p.TimeoutMs)} {
 		a := &tourApplication{client: p.c, pool: pool}
-		a.tours = regent.NewTaskWithOutput(prefix+"tours", regent.TaskOptions[tour]{Steps: true, Timeout: timeout, OnCancel: a.release}, a.bookTour)
+		a.tours = regent.NewTaskWithOutput(prefix+"tours", regent.TaskOptions[tour]{Steps: true, Mailbox: true, Timeout: timeout, OnCancel: a.release}, a.bookTour)
 		a.legs = regent.NewTaskWithOutput(prefix+"legs", regent.TaskOptions[serviceCall]{Timeout: timeout},
 			func(ctx context.Context, m regent.Message[serviceCall]) (any, error) {
-				return nil, callService(ctx, "/book", m.Value)
+				return callAndEmit(ctx, "/book", m.Value)
 			})
 		worker.Add(a.tours, options)
 		worker.Add(a.legs, options)
@@ -109,14 +126,33 @@ func (a *tourApplication) bookTour(ctx context.Context, m regent.Message[tour]) 
 	if err != nil {
 		return "", err
 	}
-	for _, stage := range m.Value.Stages {
+	var values []string
+	for i, stage := range m.Value.Stages {
+		if slices.Contains(m.Value.ReceivesBefore, i) {
+			value, err := regent.Receive[string](ctx, "wish", 0)
+			if err != nil {
+				return "", err
+			}
+			values = append(values, value)
+		}
 		if err := a.bookStage(ctx, m.Value, stage, order); isRecordedFailure(err) {
 			return "", cmp.Or(undoTour(ctx, must(a.client.Job(m.Reference())), m.Value, order), err)
 		} else if err != nil {
 			return "", err
 		}
 	}
-	return order, nil
+	if len(values) == 0 {
+		return order, nil
+	}
+	late, err := regent.CloseMailbox[string](ctx)
+	if err != nil {
+		return "", err
+	}
+	return order, report(ctx, "/read", m.Value, append(values, late...))
+}
+
+func report(ctx context.Context, path string, t tour, values []string) error {
+	return callService(ctx, path, serviceCall{Trip: t.Trip, Values: strings.Join(values, " ")})
 }
 
 func isRecordedFailure(err error) bool {
@@ -131,13 +167,13 @@ func (a *tourApplication) bookStage(ctx context.Context, t tour, stage []tourPar
 	for _, part := range stage {
 		switch part.Kind {
 		case "child":
-			child, err := a.legs.Spawn(ctx, part.Name, serviceCall{part.Name, order, t.Trip})
+			child, err := a.legs.Spawn(ctx, part.Name, serviceCall{Item: part.Name, Order: order, Trip: t.Trip})
 			if err != nil {
 				return err
 			}
 			waits = append(waits, child.Wait)
 		case "tour":
-			child, err := a.tours.Spawn(ctx, part.Name, tour{t.Trip, part.Stages, t.StepTimeoutMs})
+			child, err := a.tours.Spawn(ctx, part.Name, tour{Trip: t.Trip, Stages: part.Stages, StepTimeoutMs: t.StepTimeoutMs})
 			if err != nil {
 				return err
 			}
@@ -163,21 +199,32 @@ func (a *tourApplication) runStep(ctx context.Context, t tour, part tourPart, or
 	if t.StepTimeoutMs > 0 {
 		options = append(options, regent.StepTimeout(millis(t.StepTimeoutMs)))
 	}
+	call := serviceCall{Item: part.Name, Order: order, Trip: t.Trip}
 	switch part.Kind {
 	case "step":
-		return second(regent.Step(ctx, part.Name, func(ctx context.Context) (any, error) { return nil, book(ctx, part.Name, t.Trip, order) }, options...))
+		return second(regent.Step(ctx, part.Name, func(ctx context.Context) (any, error) { return callAndEmit(ctx, "/book", call) }, options...))
 	case "row":
 		return second(regent.StepPgx(ctx, part.Name, a.pool, func(ctx context.Context, tx pgx.Tx) (any, error) {
 			if _, err := tx.Exec(ctx, `INSERT INTO booked_rows VALUES ($1, $2, $3)`, part.Name, order, t.Trip); err != nil {
 				return nil, err
 			}
-			return nil, callService(ctx, "/check", serviceCall{part.Name, order, t.Trip})
+			return callAndEmit(ctx, "/check", call)
 		}, options...))
 	}
 	return nil
 }
 
 func (a *tourApplication) release(ctx context.Context, canceled regent.Cancellation[tour]) error {
+	if len(canceled.Payload.ReceivesBefore) > 0 {
+		unread, err := canceled.Job.Unread(ctx)
+		if err != nil {
+			return err
+		}
+		texts := mapped(unread, func(value json.RawMessage) string { return strings.Trim(string(value), `"`) })
+		if err := report(ctx, "/unread", *canceled.Payload, texts); err != nil {
+			return err
+		}
+	}
 	entries, err := canceled.Job.Journal(ctx)
 	for _, entry := range entries {
 		if entry.Name == "order" && entry.State == "completed" {

@@ -62,7 +62,14 @@ func (service *sagaService) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return // the caller has been killed
 	}
 	s := service.sagaOf(call)
-	call.Trip = 0
+	if r.URL.Path == "/read" || r.URL.Path == "/unread" {
+		s.noteReport(r.URL.Path, call.Values)
+		return
+	}
+	if call.Run != "" {
+		s.noteRun(call)
+	}
+	call = serviceCall{Item: call.Item, Order: call.Order}
 	var status int
 	if r.URL.Path == "/cancel" {
 		status = service.cancel(r, s, call)
@@ -80,10 +87,11 @@ func (service *sagaService) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func (service *sagaService) sagaOf(call serviceCall) *saga {
 	service.mu.Lock()
 	defer service.mu.Unlock()
-	if call.Trip != 0 {
-		service.orders[call.Order] = service.trips[call.Trip]
+	if call.Trip == 0 {
+		return service.orders[call.Order]
 	}
-	return service.orders[call.Order]
+	service.orders[call.Order] = service.trips[call.Trip]
+	return service.trips[call.Trip]
 }
 
 // book also serves /check, which a step with a transaction calls, and which books nothing.
@@ -113,7 +121,7 @@ func (service *sagaService) book(r *http.Request, s *saga, call serviceCall) (st
 	case fault == waitsAtGate, fault == failsAfterGate:
 		began := time.Now()
 		s.bookingGate.hold(r)
-		if r.Context().Err() != nil && s.ending.interruption == "" && time.Since(began) < recipeTimeout-time.Second {
+		if r.Context().Err() != nil && s.ending.interruption == "" && !s.ending.isForced && time.Since(began) < recipeTimeout-time.Second {
 			s.addFault("the call for %s was interrupted", call.Item)
 		}
 		if fault == failsAfterGate {
@@ -167,6 +175,30 @@ func (s *saga) noteCall(call serviceCall) int {
 	defer s.mu.Unlock()
 	s.calls[call.Item]++
 	return s.calls[call.Item]
+}
+
+func (s *saga) noteRun(call serviceCall) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.runs[call.Item] = append(s.runs[call.Item], call.Run)
+}
+
+func (s *saga) runsFor(item string) []string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.Clone(s.runs[item])
+}
+
+func (s *saga) noteReport(path, values string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.reports[path] = append(s.reports[path], values)
+}
+
+func (s *saga) reportsTo(path string) []string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.Clone(s.reports[path])
 }
 
 // noteResponse checks that nothing of a job happens too late. A call whose caller has left is no longer a part of the job.

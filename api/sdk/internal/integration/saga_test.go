@@ -36,6 +36,7 @@ const (
 
 // TestModelOfSagas ends the saga of the manual's recipe, and drawn ones, in every way at each of their bookings. A completed job must
 // hold exactly its bookings. A canceled one, or one that has undone them, must hold none, and nothing of it may still happen.
+// A drawn one also emits values and has a mailbox; saga_values_test.go checks those.
 // saga_endings_test.go has the ways, saga_service_test.go the service, and saga_program_test.go the application.
 //
 //test:slow
@@ -228,6 +229,7 @@ func (env *sagaEnvironment) checkAtRest(sagas []*saga) {
 		if s.reference != "" { // -run may have left it out
 			s.stepCase = env.newCase(env.T)
 			s.checkBookings(s.finalState)
+			s.checkFollowing()
 		}
 	}
 }
@@ -255,8 +257,14 @@ type saga struct {
 	isRepaired        atomic.Bool // the service no longer fails
 	isCancelRequested atomic.Bool
 
+	accepted    []string // by the mailbox
+	following   *following
+	pointReader *emittedReader
+	shownAtEnd  []string
+
 	mu              sync.Mutex
 	calls           map[string]int
+	runs, reports   map[string][]string // by item, and by path
 	history, faults []string
 	notedAt         time.Time
 }
@@ -274,7 +282,8 @@ func (env *sagaEnvironment) newSagas(name, task string, stages [][]tourPart) (sa
 	for _, ending := range sagaEndings {
 		for _, point := range allItems(stages) {
 			s := &saga{env: env, name: fmt.Sprint(name, "/", ending.name, " at ", point), task: task, trip: len(env.service.trips) + 1, stages: stages,
-				parts: parts, point: point, ending: ending, isReady: func() {}, bookingGate: newServiceGate(), undoGate: newServiceGate(), calls: map[string]int{}}
+				parts: parts, point: point, ending: ending, isReady: func() {}, bookingGate: newServiceGate(), undoGate: newServiceGate(), calls: map[string]int{},
+				runs: map[string][]string{}, reports: map[string][]string{}}
 			if ending.appliesTo == nil || ending.appliesTo(s) {
 				env.service.trips[s.trip] = s
 				sagas = append(sagas, s)
@@ -351,19 +360,24 @@ func (s *saga) logIfFailed() {
 }
 
 func (s *saga) enqueue() {
-	task, payload := s.task, any(tour{Trip: s.trip, Stages: s.stages})
+	t := tour{Trip: s.trip, Stages: s.stages, ReceivesBefore: []int{0, len(s.stages) - 1}}
+	task, payload := s.task, any(&t)
 	switch {
 	case task == "trips":
 		payload = s.trip
 	case s.ending.timeout == "job":
 		task = "timed-" + task
 	case s.ending.timeout == "step":
-		payload = tour{s.trip, s.stages, int(tourStepTimeout.Milliseconds())}
+		t.StepTimeoutMs = int(tourStepTimeout.Milliseconds())
 	}
 	var response wire.EnqueueResponse
 	s.request("POST", "/jobs", map[string]any{"queue": task, "jobs": []any{map[string]any{"payload": payload}}}, &response)
 	require.Len(s, response.Jobs, 1)
 	s.reference = response.Jobs[0].Reference
+	s.follow()
+	for range t.ReceivesBefore {
+		s.offer(http.StatusOK)
+	}
 }
 
 func (s *saga) post(path string, body any) {
@@ -400,9 +414,7 @@ func (s *saga) state() (state string) {
 }
 
 func (s *saga) journal() []string {
-	var page wire.JournalPage
-	s.request("GET", "/jobs/"+s.reference+"/journal", nil, &page)
-	return mapped(page.Entries, func(e wire.JournalEntry) string { return fmt.Sprint(e.Kind, " ", e.Name, " ", e.State) })
+	return mapped(s.jobAt(s.reference).journal(), func(e wire.JournalEntry) string { return fmt.Sprint(e.Kind, " ", e.Name, " ", e.State) })
 }
 
 func (s *saga) await(gate serviceGate) {
@@ -467,6 +479,7 @@ func (s *saga) ends(states ...string) {
 	s.finalState = s.awaitEnd()
 	require.Contains(s, states, s.finalState)
 	s.checkBookings(s.finalState)
+	s.checkValues()
 }
 
 func (s *saga) checkBookings(state string) {
@@ -476,7 +489,9 @@ func (s *saga) checkBookings(state string) {
 		want = allItems(s.stages)
 	}
 	held := append(s.env.service.heldBy(s), s.query(`SELECT item FROM booked_rows WHERE trip = $1`, s.trip)...)
-	assert.ElementsMatch(s, want, held, "%s: the bookings of a job that is %s", s.name, state)
+	if !s.ending.isForced {
+		assert.ElementsMatch(s, want, held, "%s: the bookings of a job that is %s", s.name, state)
+	}
 	assert.Equal(s, state, s.state(), s.name)
 	assert.Empty(s, s.takeFaults(), s.name)
 }

@@ -198,12 +198,7 @@ func (j *drawnJob) requireEmitted() {
 	j.ledgerMu.Lock()
 	defer j.ledgerMu.Unlock()
 	for name, reader := range map[string]*emittedReader{"steady": j.steadyReader, "event": j.eventReader, "new": j.newReader()} {
-		shown := map[string][]string{}
-		for _, item := range reader.shown() {
-			step, value, _ := strings.Cut(item, ":")
-			shown[step] = append(shown[step], value)
-		}
-		require.Equal(j.c, j.emitted, shown, "the %s reader", name)
+		require.Equal(j.c, j.emitted, valuesByStep(reader.shown()), "the %s reader", name)
 	}
 }
 
@@ -273,7 +268,7 @@ func (j *drawnJob) effectsSoFar() []string {
 	return slices.Clone(j.ledger)
 }
 
-func (j *drawnJob) journal() (entries []wire.JournalEntry) {
+func (j *scriptedJob) journal() (entries []wire.JournalEntry) {
 	var page wire.JournalPage
 	j.c.request("GET", "/jobs/"+j.reference()+"/journal", nil, &page)
 	return page.Entries

@@ -50,22 +50,29 @@ func (j *scriptedJob) newReader() *emittedReader { return &emittedReader{job: j}
 func (r *emittedReader) read() string {
 	before := len(r.items)
 	for hasMore := true; hasMore; {
-		after := ""
-		if len(r.items) > 0 {
-			after = r.items[len(r.items)-1].Cursor
-		}
 		update := wire.JobUpdate{Emitted: &wire.EmittedPage{}}
-		r.job.c.request("GET", "/jobs/"+r.job.reference()+"/updates?emitted=true&after="+url.QueryEscape(after), nil, &update)
+		r.job.c.request("GET", "/jobs/"+r.job.reference()+"/updates?emitted=true&after="+url.QueryEscape(lastCursor(r.items)), nil, &update)
 		r.items, hasMore = append(r.items, update.Emitted.Items...), update.Emitted.More
 	}
 	return strings.Join(mapped(r.items[before:], describeItem), " ")
 }
 
+func lastCursor(items []wire.EmittedItem) string {
+	if len(items) == 0 {
+		return ""
+	}
+	return items[len(items)-1].Cursor
+}
+
 // shown returns what the reader has after it has read everything and applied the retractions.
 func (r *emittedReader) shown() []string {
 	r.read()
+	return afterRetractions(r.items)
+}
+
+func afterRetractions(items []wire.EmittedItem) []string {
 	var kept []wire.EmittedItem
-	for _, item := range r.items {
+	for _, item := range items {
 		if item.Retracted {
 			kept = slices.DeleteFunc(kept, func(earlier wire.EmittedItem) bool { return earlier.Step == item.Step })
 		} else {
@@ -73,6 +80,16 @@ func (r *emittedReader) shown() []string {
 		}
 	}
 	return mapped(kept, describeItem)
+}
+
+// valuesByStep groups the result of shown.
+func valuesByStep(shown []string) map[string][]string {
+	values := map[string][]string{}
+	for _, item := range shown {
+		step, value, _ := strings.Cut(item, ":")
+		values[step] = append(values[step], value)
+	}
+	return values
 }
 
 // awaiting returns a call that holds the first run of its job until the reader has received a text, which it sends no sooner.

@@ -18,11 +18,13 @@ from saga_tours import (
     Part,
     Tour,
     child_tours,
+    emitting_run,
     own_items,
     step_options,
+    tour_of,
 )
 
-from regent import AsyncRegent, Cancellation, ChildFailed, StepFailed
+from regent import AsyncRegent, Cancellation, ChildFailed, StepFailed, aclose_mailbox, areceive
 
 ITEMS = ["hotel", "flight", "car"]
 
@@ -30,8 +32,8 @@ regent = AsyncRegent(CONFIG["url"])
 service = httpx.AsyncClient(base_url=CONFIG["service"], timeout=None, limits=LIMITS)
 
 
-async def book(item: str, trip: int, order: str, path: str = "/book") -> None:
-    (await service.post(path, json={"item": item, "trip": trip, "order": order})).raise_for_status()
+async def book(item: str, trip: int, order: str) -> None:
+    (await service.post("/book", json={"item": item, "trip": trip, "order": order})).raise_for_status()
 
 
 async def cancel_booking(item: str, order: str) -> None:
@@ -67,6 +69,16 @@ async def book_trip(trip: int) -> None:
         raise
 
 
+async def call_and_emit(path: str, leg: Leg) -> str:
+    with emitting_run() as run:
+        (await service.post(path, json={**leg, "run": run})).raise_for_status()
+    return run
+
+
+async def report(path: str, tour: Tour, values: list[str]) -> None:
+    (await service.post(path, json={"trip": tour["trip"], "values": " ".join(values)})).raise_for_status()
+
+
 async def undo_tour(job: Any, tour: Tour, order: str) -> None:
     for part in child_tours(tour):
         for child in await job.children(part["name"]):
@@ -76,6 +88,8 @@ async def undo_tour(job: Any, tour: Tour, order: str) -> None:
 
 
 async def release_tour(canceled: Cancellation[Tour]) -> None:
+    if canceled.payload and canceled.payload.get("receivesBefore"):
+        await report("/unread", canceled.payload, await canceled.job.unread())
     if canceled.payload and (order := await order_of(canceled.job)):
         await undo_tour(canceled.job, canceled.payload, order)
 
@@ -88,31 +102,37 @@ async def transaction() -> AsyncIterator[psycopg.AsyncConnection]:
 
 async def run_step(tour: Tour, part: Part, order: str) -> None:
     item, trip, options = part["name"], tour["trip"], step_options(tour)
+    leg = Leg(item=item, order=order, trip=trip)
 
-    async def insert(connection: psycopg.AsyncConnection) -> None:
+    async def insert(connection: psycopg.AsyncConnection) -> str:
         await connection.execute(INSERT, (item, order, trip))
-        await book(item, trip, order, "/check")
+        return await call_and_emit("/check", leg)
 
     if part["kind"] == "step":
-        await regent.astep(item, partial(book, item, trip, order), **options)
+        await regent.astep(item, partial(call_and_emit, "/book", leg), **options)
     elif part["kind"] == "row":
         await regent.astep(item, insert, transaction=transaction, **options)
 
 
 def define(prefix: str, timeout: float | None) -> None:
     @regent.task(f"{prefix}legs", timeout=timeout)
-    async def book_leg(leg: Leg) -> None:
-        await book(**leg)
+    async def book_leg(leg: Leg) -> str:
+        return await call_and_emit("/book", leg)
 
-    @regent.task(f"{prefix}tours", steps=True, timeout=timeout, on_cancel=release_tour)
+    @regent.task(f"{prefix}tours", steps=True, mailbox=True, timeout=timeout, on_cancel=release_tour)
     async def book_tour(tour: Tour) -> str:
         order = await regent.astep("order", new_order)
+        values = []
         try:
-            for stage in tour["stages"]:
+            for i, stage in enumerate(tour["stages"]):
+                if i in tour.get("receivesBefore", []):
+                    values.append(await areceive("wish", str))
                 await book_stage(tour, stage, order)
         except StepFailed, ChildFailed:
             await undo_tour(regent.job(regent.current_job().reference), tour, order)
             raise
+        if values:
+            await report("/read", tour, values + await aclose_mailbox(str))
         return order
 
     async def book_stage(tour: Tour, stage: list[Part], order: str) -> None:
@@ -122,7 +142,7 @@ def define(prefix: str, timeout: float | None) -> None:
                 leg = Leg(item=part["name"], order=order, trip=tour["trip"])
                 children.append(await book_leg.aspawn(part["name"], leg))
             elif part["kind"] == "tour":
-                children.append(await book_tour.aspawn(part["name"], {**tour, "stages": part["stages"]}))
+                children.append(await book_tour.aspawn(part["name"], tour_of(part, tour)))
         failure: Exception | None = None
         try:
             await asyncio.gather(*(run_step(tour, part, order) for part in stage))

@@ -9,8 +9,8 @@ regent = Regent(CONFIG["url"])
 service = httpx.Client(base_url=CONFIG["service"], timeout=None, limits=LIMITS)
 
 
-def book(item: str, trip: int, order: str, path: str = "/book") -> None:
-    service.post(path, json={"item": item, "trip": trip, "order": order}).raise_for_status()
+def book(item: str, trip: int, order: str) -> None:
+    service.post("/book", json={"item": item, "trip": trip, "order": order}).raise_for_status()
 
 
 def cancel_booking(item: str, order: str) -> None:

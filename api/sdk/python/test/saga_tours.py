@@ -1,10 +1,15 @@
 """What the synchronous and the asynchronous application of saga_program_test.go share."""
 
+import contextlib
 import json
 import os
+import uuid
+from collections.abc import Iterator
 from typing import Any, NotRequired, TypedDict
 
 import httpx
+
+from regent import emit
 
 CONFIG: dict[str, Any] = json.loads(os.environ["REGENT_TEST_WORKER"])
 WORKER_OPTIONS: dict[str, Any] = {"concurrency": CONFIG["concurrency"], "grace": CONFIG["graceMs"] / 1000}
@@ -20,6 +25,7 @@ class Tour(TypedDict):
     trip: int
     stages: list[list[Part]]
     stepTimeoutMs: NotRequired[int]
+    receivesBefore: NotRequired[list[int]]
 
 
 class Leg(TypedDict):
@@ -34,6 +40,20 @@ def own_items(stages: list[list[Part]]) -> list[str]:
 
 def child_tours(tour: Tour) -> list[Part]:
     return [part for stage in tour["stages"] for part in stage if part["kind"] == "tour"]
+
+
+def tour_of(part: Part, parent: Tour) -> Tour:
+    return {**parent, "stages": part["stages"], "receivesBefore": []}
+
+
+@contextlib.contextmanager
+def emitting_run() -> Iterator[str]:
+    run = uuid.uuid4().hex
+    emit(f"{run} begins")
+    try:
+        yield run
+    finally:
+        emit(f"{run} ends")
 
 
 def step_options(tour: Tour) -> dict[str, Any]:
