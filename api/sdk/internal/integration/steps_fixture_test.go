@@ -71,7 +71,8 @@ func runStepScenarios(t *testing.T, workers []language, selects selection) {
 			var cases errgroup.Group // they wait for most of their time, so t.Parallel would allow too few at once
 			cases.SetLimit(12)
 			for _, scenario := range slices.Concat(hookScenarios, childScenarios, stepScenarios, stepErrorScenarios, stepTransactionScenarios, signalScenarios,
-				redriveScenarios, patchScenarios, emitScenarios, mailboxScenarios, stepHoldScenarios, stepFeatureScenarios, sharedCallScenarios, misuseScenarios()) {
+				redriveScenarios, patchScenarios, emitScenarios, mailboxScenarios, expiryScenarios, stepHoldScenarios, stepFeatureScenarios,
+				sharedCallScenarios, misuseScenarios()) {
 				if !selects(scenario.name, l) {
 					continue
 				}

@@ -199,7 +199,8 @@ func (r scriptRun) execute(ctx context.Context, c op) (any, error) {
 	case "fail":
 		return nil, errors.New(c.Value.(string))
 	case "postpone":
-		return nil, regent.Postpone(time.Duration(c.Ms)*time.Millisecond, regent.Hold(c.Value.(string)))
+		hold, _ := c.Value.(string)
+		return nil, regent.Postpone(time.Duration(c.Ms)*time.Millisecond, regent.Hold(hold))
 	case "retryAfter":
 		return nil, regent.RetryAfter(time.Duration(c.Ms)*time.Millisecond, nil, regent.Hold(c.Value.(string)))
 	case "dead":
