@@ -42,6 +42,7 @@ type production struct {
 	}
 	workers   []*exec.Cmd // one for each of languages
 	documents []string
+	values    map[string]*documentValues
 	trips     []*productionTrip
 	faults    map[string]int
 	// isDeployed gives new documents the second version of the code.
@@ -50,7 +51,8 @@ type production struct {
 
 // TestStepsInProduction checks that through kills and freezes of workers, a kill of a server, a crash of PostgreSQL and a
 // deployment, each step with a transaction commits once, each item has one child, every parent completes, a rewound saga
-// books again, and the hook of a canceled one sees all of its bookings.
+// books again, and the hook of a canceled one sees all of its bookings. Each document must read the values that it has accepted,
+// and its readers must show what the recorded runs of its steps have emitted.
 func TestStepsInProduction(t *testing.T) {
 	dbtest.Long(t)
 	requireTools(t, &node, &python)
@@ -72,6 +74,7 @@ func TestStepsInProduction(t *testing.T) {
 	p.during("deployments", p.deploy)
 	p.approveAll()
 	p.checkTotals()
+	p.checkValues()
 	p.checkTrips()
 }
 
@@ -79,7 +82,8 @@ func newProduction(t *testing.T) *production {
 	dir, err := os.MkdirTemp("", "regent-production-") // the path of a socket must be short
 	require.NoError(t, err)
 	t.Cleanup(func() { assert.NoError(t, os.RemoveAll(dir)) })
-	p := &production{options: embedded.Options{DataDir: dir, TCP: true, Port: loopback.Port(t), Durable: true}, faults: map[string]int{}}
+	p := &production{options: embedded.Options{DataDir: dir, TCP: true, Port: loopback.Port(t), Durable: true}, faults: map[string]int{},
+		values: map[string]*documentValues{}}
 	p.postgres, err = embedded.Start(t.Context(), p.options)
 	require.NoError(t, err)
 	t.Cleanup(func() { assert.NoError(t, p.postgres.Stop(context.Background())) })
@@ -125,8 +129,8 @@ func (p *production) startServer(i int) {
 func (p *production) startWorker(i int) {
 	p.language, p.url = languages[i], "http://"+p.servers[i%2].address
 	p.start(workerConfig{Program: "scripts", Scripts: p.scriptsURL, Database: p.databaseURL(), LeaseMs: int(productionLease.Milliseconds()),
-		ScriptTasks: []scriptTask{{Name: "documents", Steps: true, RetryLimit: 100, Concurrency: 4}, {Name: "pages", Steps: true, RetryLimit: 100, Concurrency: 6},
-			{Name: "trips", Steps: true, RetryLimit: 100, Concurrency: 2, CancelHook: true}}})
+		ScriptTasks: []scriptTask{{Name: "documents", Steps: true, Mailbox: true, RetryLimit: 100, Concurrency: 4},
+			{Name: "pages", Steps: true, RetryLimit: 100, Concurrency: 6}, {Name: "trips", Steps: true, RetryLimit: 100, Concurrency: 2, CancelHook: true}}})
 	p.workers[i] = p.worker
 	p.awaitQuery(fmt.Sprintf(`SELECT name FROM queen.workers WHERE name LIKE '%%:%d'`, p.worker.Process.Pid))
 }
@@ -141,16 +145,16 @@ func documentScript(document string, isDeployed bool) []op {
 	for i := range pagesPerDocument {
 		pages = append(pages, item(fmt.Sprint(document, "/", i)))
 	}
-	opening := []op{transaction("reserve", write("reserve"), work("reserving")), plainStep("charge", op{Do: "key", Name: "key"}, work("charging"))}
-	closing := []op{waitForSignal("approved"), transaction("publish", write("publish"), work("publishing"))}
+	opening := []op{transaction("reserve", write("reserve"), narratedWork("reserving")), plainStep("charge", op{Do: "key", Name: "key"}, narratedWork("charging"))}
+	closing := []op{waitForSignal("approved"), transaction("publish", write("publish"), narratedWork("publishing"))}
 	if isDeployed {
 		slices.Reverse(pages)
 		slices.Reverse(opening)
 		closing = append(closing, transaction("index", write("index")))
 	}
 	// The sleep interrupts every spawn, and the next run may have the other order.
-	crawl := slices.Insert(pages, pagesPerDocument/2, transaction("crawl", write("crawl"), work("crawling")), sleep("pause").withMs(300))
-	return slices.Concat(opening, []op{spawnFrom("pages", "pages", crawl...)}, closing, []op{resultsOf("pages")})
+	crawl := slices.Insert(pages, pagesPerDocument/2, transaction("crawl", write("crawl"), narratedWork("crawling")), sleep("pause").withMs(300))
+	return slices.Concat(opening, []op{receive("note"), spawnFrom("pages", "pages", crawl...)}, closing, []op{closeMailbox, resultsOf("pages")})
 }
 
 // during causes a fault while new documents are in progress.
@@ -161,6 +165,7 @@ func (p *production) during(fault string, cause func()) {
 	time.Sleep(time.Duration(rand.IntN(600)) * time.Millisecond)
 	p.changeTrips()
 	cause()
+	p.visitDocuments(20)
 	p.faults[fault]++
 }
 
@@ -179,6 +184,8 @@ func (p *production) addDocuments(n int) {
 		}
 		reference := p.query(`SELECT reference FROM queen.enqueue_v2('documents', to_json($1::text), $2)`, document, options)[0]
 		p.scriptOf(document).storedAs = reference
+		p.values[document] = &documentValues{}
+		p.sendNote(document)
 		if i%2 == 0 {
 			p.approve(document)
 		} else if earlier := len(p.documents) - 1 - n; earlier >= 0 && i > 1 {
