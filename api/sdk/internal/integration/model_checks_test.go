@@ -22,6 +22,7 @@ var modelChecks = []struct {
 	{"tokens", checkTokens},
 	{"bursts", checkBursts},
 	{"pauses", checkPauses},
+	{"holds", checkHolds},
 	{"maxConcurrency", checkMaxConcurrency},
 	{"dead letters", checkDeadLetters},
 	{"crash count", checkCrashCount},
@@ -180,7 +181,7 @@ func checkDeadLetters(h *history, report reporter) {
 }
 
 func (h *history) mayHaveFailed(c *call) bool {
-	return h.mayHaveTimedOut(c, never) || c.did("exit", "later") || c.single() && c.err != "" && !c.did("postpone")
+	return h.mayHaveTimedOut(c, never) || c.did("exit", "later") || c.single() && c.err != "" && !c.postponed()
 }
 
 // diedAlone reports whether a process died because of a message, while it ran no other call that was not abandoned.
@@ -440,7 +441,7 @@ func checkAttempts(h *history, report reporter) {
 	for _, c := range h.calls {
 		earlier := filter(h.callsOf(c.messages[0]), func(o *call) bool { return o.start < c.start })
 		failures := len(filter(earlier, h.failed))
-		canceled := func(o *call) bool { return o.err != "" && !o.did("postpone") && o.end > h.stopping(o.process) }
+		canceled := func(o *call) bool { return o.err != "" && !o.postponed() && o.end > h.stopping(o.process) }
 		expiries := len(filter(h.expiries, func(e expiry) bool { return e.has(c.messages[0]) && e.at < c.start }))
 		most := 1 + expiries + len(filter(earlier, func(o *call) bool { return h.mayHaveFailed(o) || canceled(o) }))
 		limit := h.RetryLimit

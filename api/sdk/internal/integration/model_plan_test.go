@@ -214,7 +214,9 @@ func (d *draw) pick(values ...int) int   { return pick(d, values...) }
 // as they are, and the second has them on an unordered queue. In later rounds, every other one without themes, the kind
 // of queue is random, and so are further controls, behaviors and actions.
 func drawPlan(seed uint64) plan {
-	if seed > onTask {
+	if seed > withHolds {
+		return drawPlan(seed - withHolds).addHolds()
+	} else if seed > onTask {
 		return drawPlan(seed - onTask).withTask()
 	}
 	d := &draw{random: rand.New(rand.NewPCG(seed, 0))}

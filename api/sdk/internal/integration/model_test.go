@@ -30,7 +30,7 @@ var modelLanguages = []language{
 //test:slow
 func TestModelOfWorkers(t *testing.T) { runModels(t, modelSeeds(t)) }
 
-// The first seeds give each theme an ordered and an unordered queue, and then such a task.
+// The first seeds give each theme an ordered and an unordered queue, and then such a task. The last three have holds.
 func TestModelOfWorkersWithEveryTheme(t *testing.T) {
 	dbtest.Long(t)
 	var seeds []uint64
@@ -40,8 +40,11 @@ func TestModelOfWorkersWithEveryTheme(t *testing.T) {
 	for i := range 2 * len(themes) {
 		seeds = append(seeds, onTask+uint64(i+1))
 	}
-	runModels(t, seeds)
+	runModels(t, append(seeds, withHolds+slowBacklogs, withHolds+onTask+slowBacklogs, withHolds+uint64(len(themes))+slowBacklogs))
 }
+
+// slowBacklogs is the seed of a theme whose work lasts longer than a hold, and that changes no control, which would lift it.
+const slowBacklogs = 13
 
 func runModels(t *testing.T, seeds []uint64) {
 	prepareLanguages()
@@ -60,7 +63,8 @@ func runModels(t *testing.T, seeds []uint64) {
 }
 
 // modelSeeds returns REGENT_MODEL_SEED, or for each language a seed with an ordered queue, one with an unordered queue and one with
-// a task. Under make explore it returns random ones. A seed fixes the plan, but not how the processes interleave.
+// a task, and one seed with holds. Under make explore it returns random ones.
+// A seed fixes the plan, but not how the processes interleave.
 func modelSeeds(t *testing.T) (seeds []uint64) {
 	if text := os.Getenv("REGENT_MODEL_SEED"); text != "" {
 		for word := range strings.SplitSeq(text, ",") {
@@ -73,10 +77,10 @@ func modelSeeds(t *testing.T) (seeds []uint64) {
 	if !dbtest.IsExploring() {
 		unordered := uint64(len(themes))
 		return []uint64{1, 3, 6, 14, unordered + 18, unordered + 15, unordered + 11, unordered + 7,
-			onTask + 15, onTask + unordered + 7, onTask + unordered + 16, onTask + 11}
+			onTask + 15, onTask + unordered + 7, onTask + unordered + 16, onTask + 11, withHolds + onTask + unordered + slowBacklogs}
 	}
 	for i := range uint64(8) {
-		seeds = append(seeds, i%2*onTask+uint64(rand.Uint32()))
+		seeds = append(seeds, i%2*onTask+i/6*withHolds+uint64(rand.Uint32()))
 	}
 	return seeds
 }

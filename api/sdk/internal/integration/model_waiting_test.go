@@ -78,12 +78,12 @@ func (c *call) slept() (total time.Duration) {
 }
 
 // recovering reports whether, in an interval, a message may wait for a lease to expire, for the delay after a handler
-// was left running, or for a last attempt that runs alone.
+// was left running, for a last attempt that runs alone, or for a hold.
 func (h *history) recovering(from, to moment) bool {
 	expiring := slices.ContainsFunc(h.expiries, func(e expiry) bool {
 		return e.at-leaseTime < to && (from < e.at || h.MaxDeliveries > 0)
 	})
-	return expiring || slices.ContainsFunc(h.calls, func(c *call) bool {
+	return expiring || h.mayBeHeld(from, to) || slices.ContainsFunc(h.calls, func(c *call) bool {
 		return c.end > c.returned(c.consumer) && min(h.stopping(c.process), c.exited) < to && from < c.exited+leaseTime
 	})
 }

@@ -58,6 +58,7 @@ type modelOptions struct {
 //	wait:MS   sleeps, but fails when it is canceled
 //	hang      sleeps until the file "gate" exists, and ignores cancellation
 //	fail, dead, postpone  end the call with that error
+//	holdTask, holdKey  postpone the call with such a hold, for holdTime
 //	later     fails with a back-off of an hour
 //	output:K  stores the number K as the job's output
 //	exit      calls sys.exit in Python, and fails elsewhere
@@ -191,6 +192,10 @@ func (w *modelWorker) perform(ctx context.Context, step string, m regent.Message
 		return regent.ErrDead
 	case "postpone":
 		return regent.Postpone(20 * time.Millisecond)
+	case "holdTask":
+		return regent.Postpone(holdTime, regent.HoldTask)
+	case "holdKey":
+		return regent.Postpone(holdTime, regent.HoldKey)
 	case "later":
 		return regent.RetryAfter(time.Hour, nil)
 	case "output":

@@ -22,6 +22,7 @@ import regent
 from regent import AsyncRegent, Item, Message, Regent, Transaction
 
 TICK = 0.05
+HOLD = 2.5
 CONFIG = json.loads(os.environ["REGENT_TEST_WORKER"])
 DIR = Path(CONFIG["dir"])
 LOG = os.open(DIR / "log", os.O_WRONLY | os.O_APPEND)
@@ -81,6 +82,10 @@ def steps(call: int, messages: list[Message]) -> Iterator[tuple[Message, str, in
                     raise regent.DeadLetter("planned")
                 case "postpone":
                     raise regent.Postpone(0.02)
+                case "holdTask":
+                    raise regent.Postpone(HOLD, hold="task")
+                case "holdKey":
+                    raise regent.Postpone(HOLD, hold="key")
                 case "later":
                     raise regent.RetryAfter(3600)
                 case "exit":

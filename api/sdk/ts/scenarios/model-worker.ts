@@ -12,6 +12,7 @@ type Config = {
 };
 
 const TICK_MS = 50;
+const HOLD_MS = 2500;
 const config = JSON.parse(process.env.REGENT_TEST_WORKER ?? '') as Config;
 const regent = new Regent(config.url);
 const logFile = openSync(`${config.dir}/log`, 'a');
@@ -52,6 +53,8 @@ async function perform(step: string, message: Delivered): Promise<void> {
   if (name === 'fail' || name === 'exit') throw new Error('planned failure');
   if (name === 'dead') throw new DeadLetter('planned');
   if (name === 'postpone') throw new Postpone(20);
+  if (name === 'holdTask') throw new Postpone(HOLD_MS, { hold: 'task' });
+  if (name === 'holdKey') throw new Postpone(HOLD_MS, { hold: 'key' });
   if (name === 'later') throw new RetryAfter(3_600_000);
   if (name === 'output') await regent.setOutput(message, Number(ms));
   if (name === 'crash') process.exit(9);
