@@ -41,8 +41,8 @@ func (h *history) mayBeHeld(from, to moment) bool {
 	return slices.ContainsFunc(h.holdingCalls(), func(c *call) bool { return c.start < to && h.elapsed(c.end, from) < holdTime+ackTime })
 }
 
-// checkHolds: from a second after a call has set a hold until that ends, no call of its task or key starts. checkAttempts shows that
-// the waiting uses no attempt, and checkProgress that the hold ends by itself.
+// checkHolds: during a hold, no call of its task or key starts in the consume call that has set it, nor after a second in any other.
+// checkAttempts shows that the waiting uses no attempt, and checkProgress that the hold ends by itself.
 func checkHolds(h *history, report reporter) {
 	for _, c := range h.holdingCalls() {
 		if h.lost(c) || h.mayHaveTimedOut(c, never) || h.dropped(c.messages[0]) != never || c.did("ack", "commit") || c.end > h.stopping(c.process) {
@@ -54,9 +54,14 @@ func checkHolds(h *history, report reporter) {
 				until = min(until, change.requested)
 			}
 		}
-		late, allowed := filter(h.calls, func(o *call) bool {
-			return o.start < until && h.elapsed(c.end, o.start) > time.Second && (c.did("holdTask") || h.holdsUp(c, o.messages[0], false))
-		}), 0
+		held := filter(h.calls, func(o *call) bool {
+			return c.end < o.start && o.start < until && (c.did("holdTask") || h.holdsUp(c, o.messages[0], false))
+		})
+		// A second slot could start a call before the worker has seen the result of the first.
+		if own := filter(held, func(o *call) bool { return o.process == c.process && o.consumer == c.consumer }); len(own) > 0 && h.Options.Concurrency == 1 {
+			report("%v started in the slot in which %v had set a hold", own[0], c)
+		}
+		late, allowed := filter(held, func(o *call) bool { return h.elapsed(c.end, o.start) > time.Second }), 0
 		if h.lag(c.end, until) > 0 {
 			allowed = h.slots() // as in checkPauses
 		}
