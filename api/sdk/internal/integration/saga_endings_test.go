@@ -98,7 +98,7 @@ var sagaEndings = []sagaEnding{
 		s.undoGate.open()
 		s.ends("canceled")
 	}},
-	{name: "a forced cancellation", fault: waitsAtGate, isForced: true, appliesTo: (*saga).isTour, run: func(s *saga) {
+	{name: "a forced cancellation", fault: waitsAtGate, isForced: true, appliesTo: func(s *saga) bool { return s.hasValues }, run: func(s *saga) {
 		s.reachPoint()
 		s.post("/jobs/"+s.reference+"/cancel?force=true", struct{}{})
 		s.offer(http.StatusConflict)

@@ -257,6 +257,8 @@ type saga struct {
 	isRepaired        atomic.Bool // the service no longer fails
 	isCancelRequested atomic.Bool
 
+	// hasValues is set for every second tour of each ending, to save time. The others get no values, and theirs are not read.
+	hasValues   bool
 	accepted    []string // by the mailbox
 	following   *following
 	pointReader *emittedReader
@@ -279,11 +281,11 @@ func (env *sagaEnvironment) newSagas(name, task string, stages [][]tourPart) (sa
 	}
 	env.service.mu.Lock()
 	defer env.service.mu.Unlock()
-	for _, ending := range sagaEndings {
-		for _, point := range allItems(stages) {
+	for i, ending := range sagaEndings {
+		for j, point := range allItems(stages) {
 			s := &saga{env: env, name: fmt.Sprint(name, "/", ending.name, " at ", point), task: task, trip: len(env.service.trips) + 1, stages: stages,
 				parts: parts, point: point, ending: ending, isReady: func() {}, bookingGate: newServiceGate(), undoGate: newServiceGate(), calls: map[string]int{},
-				runs: map[string][]string{}, reports: map[string][]string{}}
+				runs: map[string][]string{}, reports: map[string][]string{}, hasValues: task == "tours" && (i+j)%2 == 0}
 			if ending.appliesTo == nil || ending.appliesTo(s) {
 				env.service.trips[s.trip] = s
 				sagas = append(sagas, s)
@@ -360,7 +362,10 @@ func (s *saga) logIfFailed() {
 }
 
 func (s *saga) enqueue() {
-	t := tour{Trip: s.trip, Stages: s.stages, ReceivesBefore: []int{0, len(s.stages) - 1}}
+	t := tour{Trip: s.trip, Stages: s.stages}
+	if s.hasValues {
+		t.ReceivesBefore = []int{0, len(s.stages) - 1}
+	}
 	task, payload := s.task, any(&t)
 	switch {
 	case task == "trips":

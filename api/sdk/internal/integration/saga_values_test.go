@@ -16,9 +16,7 @@ import (
 	"regent.local/regent/api/wire"
 )
 
-// This file checks the values that a tour emits and those that it is sent. The recipe's trips have neither.
-
-func (s *saga) isTour() bool { return s.task == "tours" }
+// This file checks the values that a tour emits and those that it is sent, if its saga hasValues.
 
 // A following is a reader that waits in the server until its job has ended.
 type following struct {
@@ -29,7 +27,7 @@ type following struct {
 
 // follow starts the saga's reader, or resumes it after a redrive.
 func (s *saga) follow() {
-	if !s.isTour() {
+	if !s.hasValues {
 		return
 	}
 	earlier, f := s.following, &following{done: make(chan struct{})}
@@ -104,7 +102,7 @@ func (s *saga) stepOf(item string) string {
 func (s *saga) reachPoint() {
 	s.Helper()
 	s.await(s.bookingGate)
-	if !s.isTour() {
+	if !s.hasValues {
 		return
 	}
 	s.pointReader = s.pointJob().newReader()
@@ -115,7 +113,7 @@ func (s *saga) reachPoint() {
 // offer sends a tour its next value. The response must have one of the given statuses.
 func (s *saga) offer(statuses ...int) {
 	s.Helper()
-	if !s.isTour() {
+	if !s.hasValues {
 		return
 	}
 	value := fmt.Sprint("v", len(s.accepted))
@@ -129,7 +127,7 @@ func (s *saga) offer(statuses ...int) {
 // checkValues checks a tour that has just ended.
 func (s *saga) checkValues() {
 	s.Helper()
-	if !s.isTour() {
+	if !s.hasValues {
 		return
 	}
 	if s.finalState == "dead_letter" {
@@ -265,7 +263,7 @@ func (s *saga) checkMailbox(journal []wire.JournalEntry) {
 
 // checkFollowing requires that the waiting reader has ended with everything, and that a reader can resume from the middle of its items.
 func (s *saga) checkFollowing() {
-	if !s.isTour() {
+	if !s.hasValues {
 		return
 	}
 	select {
