@@ -90,10 +90,10 @@ class _Runner(Memory):
             try:
                 with as_current_job(CurrentJob(message, keep_progress, MemoryLink(self, job))):
                     yield message
+                job._members |= result.members  # a task of django.tasks reports a lost return value there
             except Exception as error:
                 MemoryLink(self, job).set_final_holds(message, error)
                 raise
-                job._members |= result.members  # a task of django.tasks reports a lost return value there
             finally:
                 current_cancellation.reset(cancellation)
 

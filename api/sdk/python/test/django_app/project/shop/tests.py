@@ -180,6 +180,8 @@ class Results(TestCase):
         with self.assertLogs("regent", "WARNING"):
             self.assertEqual(run_tasks(), 1)
         self.assertRaisesRegex(NoOutput, "has completed.*object", job.wait)
+        with capture(regent), self.assertLogs("regent", "WARNING"):
+            self.assertRaisesRegex(NoOutput, "Unsupported type", job_of(special.enqueue("object")).wait)
 
     def test_a_dead_letter_is_not_retried(self) -> None:
         result = special.enqueue("dead")
