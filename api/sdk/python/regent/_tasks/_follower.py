@@ -25,6 +25,7 @@ class Follower:
     """One call of wait, watch or emitted."""
 
     version: object = None
+    """A server's text, or the values by which Django's client notices a change."""
     job: Job | None = None
     """The latest status."""
     outage: Exception | None = None
@@ -44,7 +45,8 @@ class Follower:
         """Wait for at most longest seconds."""
         until = min(self.end, self._unseen_until if self.state == "unknown" else math.inf)
         wait = 0 if self.has_more else max(min(longest, until - time.monotonic()), 0)
-        params = members(consumerGroup=group or None, version=self.version, waitMs=math.ceil(wait * 1000))
+        version = self.version if isinstance(self.version, str) else None
+        params = members(consumerGroup=group or None, version=version, waitMs=math.ceil(wait * 1000))
         params |= members(emitted=self.wants_values or None, after=self.after)
         path = f"/api/v1/jobs/{segment(require_reference(reference))}/updates"
         update = yield Request(path, params=params, repeatable=True, wait=wait)

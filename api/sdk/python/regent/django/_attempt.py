@@ -16,6 +16,7 @@ from .._core import _outcome
 from .._core._encoding import encode_json
 from .._core._outcome import HandlerTimeout, JobCanceled, Postpone
 from .._core._types import DeadLetter, Message
+from .._operations._emitted import flush_emitted
 from .._operations._output import leased_members, result_of
 from .._sql import _statements
 from .._tasks._handler import require_started, warn_of_output
@@ -78,6 +79,7 @@ def attempt(source: Any, call: Call, message: Message) -> Record:
         retries = source._settings.retries if has_steps else None
         function = functools.partial(_call, task, *context, *call.args, **call.kwargs)
         value = call_function(retries, function, has_mailbox=source._settings.mailbox)
+        flush_emitted(message.info)  # a failure must precede the signal
         _keep(framework, message, record, value)
     except BaseException as error:
         if isinstance(error, Postpone) or (isinstance(error, KeyboardInterrupt) and is_interrupt(error)):

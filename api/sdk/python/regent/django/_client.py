@@ -118,8 +118,7 @@ class _Job(JobHandle[R]):
             page = _as_request(read) if follower.wants_values else None
             self._needs_server = bool(page and any(item.get("encrypted") for item in page["items"]))
             if not self._needs_server:
-                return Update(repr((job.state, job.attempts, job.run_at, job.progress, job.output_pending)), job, page)
-            follower.version = None
+                return Update((job.state, job.attempts, job.run_at, job.progress, job.output_pending), job, page)
         return (yield from super()._update(follower, longest))
 
     def _call(self, operation: Callable[..., Exchange[Job]], **options: bool) -> Exchange[JobStatus[R]]:

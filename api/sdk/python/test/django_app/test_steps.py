@@ -30,7 +30,7 @@ class StepsTest(ProjectTest):
         self.settings["INSTALLED_APPS"] = [*apps, "regent.django", "shop", "pipeline"]
 
     def test_the_test_runner(self) -> None:
-        self.assertIn("Ran 29 tests", self.manage("test", "pipeline.cases"))
+        self.assertIn("Ran 32 tests", self.manage("test", "pipeline.cases"))
 
     def test_a_worker(self) -> None:
         self.manage("migrate")

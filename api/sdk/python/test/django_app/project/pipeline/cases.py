@@ -10,6 +10,8 @@ from shop.models import Note
 from shop.tests import listen, notes
 
 from regent import DeadLetter, RegentError, SignalTimeout
+from regent._tasks._emit_sender import Emitter
+from regent._tasks._follower import Follower
 from regent.django import job_of, regent
 from regent.django.testing import run_tasks
 from regent.testing import capture
@@ -53,6 +55,14 @@ class InDatabase(TestCase):
             items = list(job.emitted())
             self.assertEqual([(item.step, item.value) for item in items], list(zip(steps, "ab", strict=True)))
             self.assertEqual(list(job.emitted(after=items[0].cursor)), items[1:])
+
+    def test_values_that_cannot_be_stored_fail_the_task(self) -> None:
+        seen, result = listen(self), tasks.spell.enqueue("a")
+        with mock.patch.object(Emitter, "flush", side_effect=RuntimeError("unstored")):
+            self.assertRaisesRegex(RuntimeError, "unstored", self.run_jobs)
+        result.refresh()
+        self.assertEqual([status for name, status, _ in seen if name == "finished"], ["FAILED"])
+        self.assertIn("unstored", result.errors[0].traceback)
 
     def test_a_mailbox(self) -> None:
         result = tasks.chat.enqueue(True)
@@ -153,6 +163,12 @@ class InMemory(InDatabase):
 
 
 class Commits(TransactionTestCase):
+    def test_a_wait_does_not_send_the_status_that_it_has_read_to_a_server(self) -> None:
+        job, follower = tasks.sum_of_squares.enqueue([2]), Follower(None, 0)
+        job._poll(follower, 1, lent=False)
+        request = next(follower.ask_server(job.reference, None, 1))  # as after a task has given up its slot
+        self.assertEqual(request.params, {"waitMs": 1000})
+
     def test_a_signal_is_part_of_the_transaction(self) -> None:
         job = tasks.sum_of_squares.enqueue([2])
         with contextlib.suppress(KeyError), transaction.atomic():
