@@ -1,13 +1,20 @@
 """Emitted values in unit tests, which need no server."""
 
 import asyncio
+import contextlib
 import contextvars
 import itertools
 import math
+import threading
 import unittest
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
+from unittest import mock
+
+import httpx
 
 from regent import AsyncRegent, DeadLetter, EmittedItem, JobFailed, Regent, astep, emit, job_reference, step
+from regent._tasks._emit_sender import Emitter
+from regent._tasks._journal_link import Link
 from regent.testing import capture
 
 URL = "http://localhost"
@@ -88,6 +95,58 @@ class CapturedValues(unittest.TestCase):
         self.regent.task("outside", steps=True)(lambda value: emit(value)).enqueue(1)
         self.assertRaisesRegex(DeadLetter, "only inside a step", self.jobs.run)
 
+    def test_a_thread_of_an_earlier_run_cannot_emit_into_the_next(self) -> None:
+        contexts = list[contextvars.Context]()
+
+        def work() -> None:
+            contexts.append(contextvars.copy_context())
+            if len(contexts) == 1:
+                raise OSError("it has failed")
+            self.assertRaisesRegex(RuntimeError, "has ended", contexts[0].run, emit, "stale")
+            contexts[1].run(emit, "current")
+
+        task = self.regent.task("repeated")(lambda _: work())
+        call = task._call
+
+        def call_twice(message: object) -> object:  # as middleware that retries does
+            with contextlib.suppress(OSError):
+                call(message)
+            return call(message)
+
+        with mock.patch.object(task, "_call", call_twice):
+            job = task.enqueue(0)
+            self.jobs.run()
+        self.assertEqual(describe(job.emitted()), [(None, "current")])
+
+    def test_a_forked_process_cannot_emit(self) -> None:
+        @self.regent.task("forks")
+        def forks(_: int) -> None:
+            with mock.patch("os.getpid", return_value=0):
+                emit(1)
+
+        forks.enqueue(0)
+        self.assertRaisesRegex(RuntimeError, "forked process", self.jobs.run)
+
+
+class Sending(unittest.TestCase):
+    def test_a_flush_outlasts_the_attempts_at_one_request(self) -> None:
+        emitter, is_closed = Emitter("a"), threading.Event()
+
+        def responses() -> Iterator[object]:
+            is_closed.wait()
+            yield httpx.ConnectError("the server is restarting")
+            while True:
+                yield {"results": [{"status": "stored"}]}
+
+        link = mock.Mock(Link, loop=None, **{"send.side_effect": responses(), "is_aborted.return_value": False})
+        link.drive = lambda work: Link.drive(link, work)
+        emitter.begin(link, {"leaseId": "lease", "offset": 0})
+        emitter.add(b"1")
+        emitter.close()
+        is_closed.set()
+        emitter.flush()
+        self.assertIn(b'"values":[1]', link.send.call_args.args[0].body)
+
 
 class CapturedAsyncValues(unittest.IsolatedAsyncioTestCase):
     async def test_concurrent_steps_have_their_own_values(self) -> None:
@@ -105,3 +164,20 @@ class CapturedAsyncValues(unittest.IsolatedAsyncioTestCase):
             with capture(regent):
                 items = [item async for item in (await agent.enqueue(0)).emitted()]
         self.assertEqual(describe(sorted(items, key=lambda i: i.step or "")), [("a", 0), ("a", 1), ("b", 0), ("b", 1)])
+
+    async def test_the_timeout_of_a_step_does_not_cover_the_storing_of_its_values(self) -> None:
+        flush = Emitter.flush_async
+
+        async def flush_slowly(emitter: Emitter) -> None:
+            await asyncio.sleep(0.02)
+            await flush(emitter)
+
+        async with AsyncRegent(URL) as regent:
+
+            @regent.task("agent", steps=True)
+            async def agent(_: int) -> None:
+                await astep("a", lambda: emit(1), timeout=0.01, retry_limit=0)
+
+            with capture(regent) as jobs, mock.patch.object(Emitter, "flush_async", flush_slowly):
+                await agent.enqueue(0)
+                self.assertEqual(await jobs.arun(), 1)

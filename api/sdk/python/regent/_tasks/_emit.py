@@ -2,7 +2,9 @@
 
 import asyncio
 import contextlib
+import contextvars
 import inspect
+import os
 from collections.abc import Awaitable, Callable
 from typing import Any
 
@@ -15,6 +17,9 @@ from .._worker._worker import current_worker, is_aborted
 from ._emit_sender import MAX_VALUE, Emitter
 from ._journal_link import Link, WorkerLink
 from ._journal_run import Run, current_step
+
+_current_emitter = contextvars.ContextVar[Emitter]("regent.emitter")
+"""A thread that outlives a run of a step or function keeps the emitter of that run, which is closed."""
 
 
 def emit(value: object) -> None:
@@ -30,19 +35,19 @@ def emit(value: object) -> None:
     Raises:
         TypeError: The value has no JSON form.
         ValueError: It is larger than 1 MiB, or holds NaN or text that is not valid Unicode.
-        RuntimeError: Its step or function has ended, or the handler is not that of a task.
+        RuntimeError: Its step or function has ended, the handler is not that of a task, or the process is a fork.
     """
     if len(text := encode_typed(value)) > MAX_VALUE:
         raise ValueError("the emitted value is larger than 1 MiB")
     if running_job.get(None) is None:
         return
-    job, step = current_job(), ""
-    if job._run:
-        run, step = current_step.get((None, ""))
-        if run is not job._run:
-            job._run.refuse("in a task with steps, emit works only inside a step, because other code is replayed")
-    if not (emitter := job._emitters and job._emitters.get(step)):
+    job = current_job()
+    if job._run and current_step.get((None, ""))[0] is not job._run:
+        job._run.refuse("in a task with steps, emit works only inside a step, because other code is replayed")
+    if not (emitter := job._emitters and _current_emitter.get(None)):
         raise RuntimeError("only the function of a task can emit values")
+    if emitter.process_id != os.getpid():  # the server would take its batches for repetitions of the parent's
+        raise RuntimeError("a forked process cannot emit values; return them to the job's function")
     if not emitter.has_begun:
         emitter.begin(*_destination(job))
     emitter.add(text)
@@ -78,9 +83,10 @@ class StepValues:
         self._run, self._emitter = run, _start(name, name in run.emitted)
 
     def __enter__(self) -> None:
-        pass
+        self._token = _current_emitter.set(self._emitter)
 
     def __exit__(self, _type: object, error: BaseException | None, _traceback: object) -> None:
+        _current_emitter.reset(self._token)
         try:
             if _must_flush(self._emitter, error):
                 self._emitter.flush()
@@ -88,9 +94,10 @@ class StepValues:
             self._stop_unless(error, failure)
 
     async def __aenter__(self) -> None:
-        pass
+        self.__enter__()
 
     async def __aexit__(self, _type: object, error: BaseException | None, _traceback: object) -> None:
+        _current_emitter.reset(self._token)
         try:
             if _must_flush(self._emitter, error):
                 await self._emitter.flush_async()
@@ -107,7 +114,8 @@ def call_emitting(function: Callable[[Message], Any], message: Message) -> Any:
     """Call the function of a task without steps, and store its values. Return its result or an awaitable for that."""
     emitter = _start("")
     try:
-        value = function(message)
+        with _current_emitter.set(emitter):
+            value = function(message)
     except BaseException as error:
         if _must_flush(emitter, error) and not emitter.would_block():
             with contextlib.suppress(Exception):
@@ -124,7 +132,8 @@ def call_emitting(function: Callable[[Message], Any], message: Message) -> Any:
 
 async def _finish(emitter: Emitter, value: Awaitable[object]) -> object:
     try:
-        result = await value
+        with _current_emitter.set(emitter):
+            result = await value
     except BaseException as error:
         if _must_flush(emitter, error):
             with contextlib.suppress(Exception):

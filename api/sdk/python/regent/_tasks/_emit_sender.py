@@ -7,6 +7,7 @@ import collections
 import contextvars
 import itertools
 import math
+import os
 import threading
 import time
 from concurrent.futures import Future
@@ -27,7 +28,8 @@ MAX_VALUE = 1 << 20
 _MAX_BYTES, _MAX_BATCH_VALUES, _MAX_BATCHES = 16 << 20, 1000, 64  # the server's other limits
 _BATCH_BYTES, _REQUEST_BYTES = 256 << 10, 1 << 20  # a batch and a request are full with these
 _INTERVAL = 0.04
-_PATIENCE = 30  # for a batch that is being flushed, and that the server reports as busy
+_PATIENCE = 30  # for each batch of an emitter that is closed or being flushed
+_RETRY_PAUSE = 0.2  # after a request whose attempts have all failed
 _IDLE_TIME = 1  # after which the thread ends
 _UNSTORED = "the emitted values cannot be stored"
 
@@ -59,7 +61,7 @@ class Emitter:
     _bytes = 0
 
     def __init__(self, step: str):
-        self.step = step
+        self.step, self.process_id = step, os.getpid()
 
     def begin(self, link: Link, lease: dict[str, Any]) -> None:
         """Precede the first value. From now on, the values of earlier runs are retracted."""
@@ -92,7 +94,8 @@ class Emitter:
 
     def close(self) -> bool:
         """Refuse further values, and report whether it must be flushed."""
-        self.is_closed = True
+        with _changed:  # another thread may be in begin
+            self.is_closed, self._give_up_at = True, time.monotonic() + _PATIENCE
         if self.has_begun and emitting_jobs.get(self._place) is self:
             del emitting_jobs[self._place]
         return self.has_begun
@@ -142,7 +145,7 @@ class Emitter:
             case "stored":
                 self._batches.popleft()
                 self._give_up_at = time.monotonic() + _PATIENCE
-            case "busy" if self._flushed and time.monotonic() > self._give_up_at:
+            case "busy" if self._is_late():
                 self._drop(TimeoutError(f"{_UNSTORED}: the server has not taken them in time"))
             case "busy":
                 pass
@@ -155,13 +158,15 @@ class Emitter:
         self._end_flush()
 
     def fail(self, error: Exception) -> None:
-        """Follow a request that has failed in all its attempts. It is repeated unless that would delay the job."""
-        may_pass = isinstance(error, RegentError | httpx.TransportError) and _http.transient(error)
-        if self._flushed or self.is_closed or not may_pass:
+        """Follow a request that has failed in all its attempts. After a transient error, it is repeated for a while."""
+        if not _may_pass(error) or self._is_late() or self.link.is_aborted():
             failure = RuntimeError(f"{_UNSTORED}: {error}")
             failure.__cause__ = error
             self._drop(failure)
             self._end_flush()
+
+    def _is_late(self) -> bool:
+        return bool(self._flushed or self.is_closed) and time.monotonic() > self._give_up_at
 
     def _drop(self, failure: Exception | None) -> None:
         self._batches.clear()
@@ -171,6 +176,10 @@ class Emitter:
         if self._flushed and not self._batches:
             flushed, self._flushed = self._flushed, None
             flushed.set_result(None)
+
+
+def _may_pass(error: Exception) -> bool:
+    return isinstance(error, RegentError | httpx.TransportError) and _http.transient(error)
 
 
 def _request(batches: list[bytes]) -> Request:
@@ -199,12 +208,23 @@ class _Sender:
         next_at = 0.0
         while taken := self._take(next_at):
             next_at = time.monotonic() + (_INTERVAL if len(taken) < _MAX_BATCHES else 0)
-            try:
-                results = self._link.send(_request(list(taken.values())))["results"]
-                self._finish(dict(zip(taken, results, strict=True)))
-            except Exception as error:
-                self._finish(dict.fromkeys(taken, error))
-                next_at = time.monotonic() + _IDLE_TIME
+            self._send(taken)
+
+    def _send(self, batches: dict[Emitter, bytes]) -> None:
+        try:
+            results = self._link.send(_request(list(batches.values())))["results"]
+            outcomes = dict(zip(batches, results, strict=True))
+        except Exception as error:
+            if _may_pass(error):
+                self._finish(dict.fromkeys(batches, error))
+                time.sleep(_RETRY_PAUSE)
+            elif len(batches) == 1:
+                self._finish(dict.fromkeys(batches, error))
+            else:
+                for emitter, batch in batches.items():
+                    self._send({emitter: batch})
+        else:
+            self._finish(outcomes)
 
     def _take(self, next_at: float) -> dict[Emitter, bytes]:
         """Wait until the next request is due, and return its batches. If there are none, the sender has ended."""

@@ -83,6 +83,10 @@ class Link(abc.ABC):
     def is_stopping(self) -> bool:
         return False
 
+    def is_aborted(self) -> bool:
+        """Report whether the worker's grace period is over."""
+        return False
+
     def note_cancellation(self, message: Message) -> None:  # noqa: B027 - only a worker needs to know
         """Report that the job has been canceled."""
 
@@ -164,6 +168,9 @@ class WorkerLink(Link):
 
     def is_stopping(self) -> bool:
         return self._worker.is_stopping()
+
+    def is_aborted(self) -> bool:
+        return self._worker.canceled.is_set()
 
     def note_cancellation(self, message: Message) -> None:
         note_cancellation(message.info)

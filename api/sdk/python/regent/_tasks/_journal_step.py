@@ -247,6 +247,26 @@ def outside_job(kind: str, name: str) -> contextlib.nullcontext[Key]:
     return contextlib.nullcontext(Key(kind, name))
 
 
+async def _in_time(work: Callable[[], Awaitable[T]]) -> T:
+    """Interrupt work at the timeout of the current step or its job."""
+    limit = min(job_limit.get(), step_limit.get(), key=lambda limit: limit.end)
+    if limit.end == math.inf:
+        return await work()
+
+    def interrupt() -> None:
+        limit.expire()
+        limit.tell()
+        scope.reschedule(loop.time())
+
+    loop = asyncio.get_running_loop()
+    async with asyncio.timeout(None) as scope:
+        timer = loop.call_later(limit.left(), interrupt)
+        try:
+            return await work()
+        finally:
+            timer.cancel()
+
+
 class _Step:
     """One call of step or astep. Outside a job it has no run."""
 
@@ -343,42 +363,29 @@ class _Step:
                 drive(self._finish_record(handle), execute)
 
     async def execute_async(self) -> None:
-        limit = min(job_limit.get(), step_limit.get(), key=lambda limit: limit.end)
-        if limit.end == math.inf:
-            return await self._execute_async()
-
-        def interrupt() -> None:
-            limit.expire()
-            limit.tell()
-            scope.reschedule(loop.time())
-
-        loop = asyncio.get_running_loop()
-        async with asyncio.timeout(None) as scope:
-            timer = loop.call_later(limit.left(), interrupt)
-            try:
-                await self._execute_async()
-            finally:
-                timer.cancel()
-
-    async def _execute_async(self) -> None:
         with self._inside():
-            if self._transaction is None:
-                return self._keep(await self._await_function())
-            async with (manager := self._begin(is_async=True)) as entered:
-                with self._checking():
-                    execute = _drivers.asynchronous(handle := _step_transaction.handle_of(manager, entered))
-                with self._begun_at_first_use(handle) as is_deferred:
-                    if not is_deferred:
-                        await drive_async(self._begin_record(handle), execute)
-                    with _step_transaction.kept_open(handle, self._refuse_own_commit):
-                        self._keep(await self._await_function(entered))
-                await drive_async(self._finish_record(handle), execute)
+            if self._transaction is not None:
+                return await _in_time(self._transact_async)
+            async with self._values():  # the function has taken effect, so no timeout may interrupt their storing
+                value = await _in_time(lambda: _awaited(self._function()))
+            return self._keep(value)
+
+    async def _transact_async(self) -> None:
+        async with (manager := self._begin(is_async=True)) as entered:
+            with self._checking():
+                execute = _drivers.asynchronous(handle := _step_transaction.handle_of(manager, entered))
+            with self._begun_at_first_use(handle) as is_deferred:
+                if not is_deferred:
+                    await drive_async(self._begin_record(handle), execute)
+                with _step_transaction.kept_open(handle, self._refuse_own_commit):
+                    self._keep(await self._await_function(entered))
+            await drive_async(self._finish_record(handle), execute)
 
     def _call_function(self, entered: object = None) -> object:
         with self._values():
             return self._function() if entered is None else self._function(entered)
 
-    async def _await_function(self, entered: object = None) -> object:
+    async def _await_function(self, entered: object) -> object:
         async with self._values():
             return await _awaited(self._function() if entered is None else self._function(entered))
 
