@@ -29,9 +29,11 @@ func (s *runningStep) executeInTime(ctx context.Context, begin beginFunction, f 
 		defer cancel()
 	}
 	value, err := s.execute(ctx, begin, f)
-	switch _, isRefused := err.(refusedStep); {
-	case err == nil || isRefused:
+	switch err.(type) {
+	case nil, refusedStep, unstoredError: // the function has not failed
 		return value, err
+	}
+	switch {
 	case context.Cause(ctx) == own:
 		return nil, own
 	case s.run != nil && s.run.hasTimedOut():

@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"net/http"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -26,7 +27,7 @@ func TestTimeoutsOfSteps(t *testing.T) {
 		return map[string]func(*testing.T){
 			"hung step": f.hungStep, "retries": f.timeoutRetries, "late result": f.lateResult, "very late result": f.veryLateResult,
 			"outside a step": f.timeoutOutsideSteps, "branches": f.timeoutInBranches, "own timeout": f.ownTimeout,
-			"transactions": f.timeoutInTransactions,
+			"transactions": f.timeoutInTransactions, "unstored values": f.unstoredLateValues,
 		}
 	})
 }
@@ -179,6 +180,26 @@ func (f stepFixture) ownTimeout(t *testing.T) {
 	require.Len(t, ran.all(), 2, "the final timeout is returned in the same run")
 	require.Subset(t, course(t, job), []string{"step beside 1 completed", "step beside 2 completed"})
 	require.EqualError(t, errorOf(regent.Step(directCall(t), "hung", hang, brief)), `step "hung" has failed: the step timed out after 50ms`)
+}
+
+// The step has no retry, so it would fail for good if the timeout counted as its error.
+func (f stepFixture) unstoredLateValues(t *testing.T) {
+	var hasRefused atomic.Bool
+	c := f.through(t, func(w http.ResponseWriter, r *http.Request, server http.Handler) {
+		if r.URL.Path == "/api/v1/emitted" && !hasRefused.Swap(true) {
+			w.WriteHeader(http.StatusRequestEntityTooLarge)
+			return
+		}
+		server.ServeHTTP(w, r)
+	})
+	job := start(t, c, stepTask(t, intOptions{RetryLimit: new(1)}, func(ctx context.Context, _ regent.Message[int]) (string, error) {
+		return regent.Step(ctx, "late", func(ctx context.Context) (string, error) {
+			<-ctx.Done()
+			return "late", regent.Emit(ctx, 1)
+		}, regent.StepTimeout(50*time.Millisecond), regent.StepRetryLimit(0))
+	}))
+	require.Equal(t, "late", must(wait(t, job)))
+	require.True(t, hasRefused.Load())
 }
 
 func (f stepFixture) timeoutInTransactions(t *testing.T) {
