@@ -20,6 +20,7 @@ import (
 //   - A batch that has been sent does not change, so that the server recognizes its repetition.
 //   - Emitting never waits. An emitter keeps only as much as its job could store, which bounds its memory.
 //   - After a transient error, the request is repeated until a flush gives up.
+//   - After any other error, each batch is sent alone, because one of them may have caused it, as at a proxy's limit on size.
 const (
 	emitInterval = 40 * time.Millisecond
 	// flushPatience is how long a flush waits for each batch.
@@ -247,9 +248,8 @@ func (s *emitSender) run() {
 		if len(emitters) == 0 {
 			return
 		}
-		results, err := s.request(batches)
-		hasBacklog := s.finish(emitters, results, err)
-		if err != nil {
+		hasBacklog, err := s.send(emitters, batches)
+		if err != nil && transient(err) {
 			failures++
 			time.Sleep(min(retryDelay(failures, nil), time.Second))
 			continue
@@ -278,6 +278,18 @@ func (s *emitSender) take() (emitters []*emitter, batches [][]byte) {
 	}
 	s.isRunning = len(emitters) > 0
 	return emitters, batches
+}
+
+// send stores the batches of the emitters. It returns the result of finish, and the error of its last request.
+func (s *emitSender) send(emitters []*emitter, batches [][]byte) (hasBacklog bool, _ error) {
+	results, err := s.request(batches)
+	if err == nil || transient(err) || len(batches) == 1 {
+		return s.finish(emitters, results, err), err
+	}
+	for i := range batches {
+		hasBacklog, err = s.send(emitters[i:i+1], batches[i:i+1])
+	}
+	return hasBacklog, err
 }
 
 // finish applies the results of a request, and reports whether the next one should follow at once.

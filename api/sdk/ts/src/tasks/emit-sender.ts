@@ -158,25 +158,32 @@ export class EmitSender {
   }
 
   /** Sends the first batch of the first emitters, and reports whether the server has answered. */
-  private async request(): Promise<boolean> {
+  private request(): Promise<boolean> {
     const batches: string[] = [];
     for (let length = 0; batches.length < Math.min(this.queue.length, MAX_BATCHES) && length < REQUEST_BYTES; length += Buffer.byteLength(batches.at(-1)!)) {
       batches.push(this.queue[batches.length].encodeFirst());
     }
-    const emitters = this.queue.splice(0, batches.length);
+    return this.store(this.queue.splice(0, batches.length), batches);
+  }
+
+  private async store(emitters: Emitter[], batches: string[]): Promise<boolean> {
+    let isAnswered = true;
     try {
       const response = await this.send(`{"batches":[${batches.join(',')}]}`);
       if (response?.results?.length !== batches.length) throw foreign(200);
       for (const [i, emitter] of emitters.entries()) emitter.apply(response.results[i]);
-      return true;
     } catch (error) {
-      for (const emitter of emitters) {
-        if (transient(error) && !this.canceled?.aborted) emitter.retryUnlessLate(error);
-        else emitter.fail(error);
+      isAnswered = !transient(error);
+      if (isAnswered && emitters.length > 1) {
+        for (const [i, emitter] of emitters.entries()) isAnswered = await this.store([emitter], [batches[i]]);
+        return isAnswered;
       }
-      return false;
-    } finally {
-      this.queue.push(...emitters.filter((emitter) => emitter.hasBatches));
+      for (const emitter of emitters) {
+        if (isAnswered || this.canceled?.aborted) emitter.fail(error);
+        else emitter.retryUnlessLate(error);
+      }
     }
+    this.queue.push(...emitters.filter((emitter) => emitter.hasBatches));
+    return isAnswered;
   }
 }
