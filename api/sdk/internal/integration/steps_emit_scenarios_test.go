@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 
 	"github.com/stretchr/testify/assert"
@@ -100,11 +101,10 @@ func (j *scriptedJob) interceptEmitted(with interceptor) op {
 	})
 }
 
-// expireLease ends the lease of a job that is alone in its task.
+// expireLease ends the lease of a job that is alone in its task, and tells the server.
 func (j *scriptedJob) expireLease() {
-	_, err := j.c.db.Pool.Exec(j.c.Context(), `WITH expired AS (
-			UPDATE queen.log_open_messages SET due_at = now() WHERE partition_id = $1 RETURNING partition_id)
-		UPDATE queen.log_consumers SET next_due = now() WHERE partition_id IN (SELECT * FROM expired)`, *j.status().PartitionID)
+	_, err := j.c.db.Pool.Exec(j.c.Context(), leaseExpiry(`lease IN (SELECT lease_id FROM queen.log_open_messages WHERE partition_id = $1)`),
+		*j.status().PartitionID)
 	assert.NoError(j.c, err)
 }
 
@@ -126,6 +126,24 @@ var emitScenarios = []stepScenario{
 		require.Equal(c, []string{`:null`, `:[1]`}, items)
 		items, _ = itemsReadBy(c.newJob("plain", j.readEmitted(cursors[2])).enqueue())
 		require.Empty(c, items)
+	}},
+	{"emit: a reader continues behind its last item after a failed request", func(c *stepCase) {
+		gate, open := c.gate("gate")
+		var hasFailed atomic.Bool
+		c.url = serveHandler(c.T, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if r.URL.Query().Get("after") == "1" && !hasFailed.Swap(true) {
+				open()
+				w.WriteHeader(http.StatusBadGateway)
+				return
+			}
+			c.env.server.ServeHTTP(w, r)
+		}))
+		reader := c.withOwnWorker("reads-on", false)
+		j := c.newJob(reader.task, emit(1), gate, emit(2)).enqueue()
+		reader.replace(j.readEmitted(""))
+		items, _ := itemsReadBy(reader.enqueue())
+		require.Equal(c, []string{":1", ":2"}, items)
+		require.Equal(c, 1, reader.runCount())
 	}},
 	{"emit: a retry retracts the values of a job without steps, even if it emits none", func(c *stepCase) {
 		for want, again := range map[string]op{":retracted :2": emit(2), ":retracted": value(nil)} {
@@ -162,10 +180,12 @@ var emitScenarios = []stepScenario{
 		require.Equal(c, ":1 :2", plain.newReader().read())
 	}},
 	{"emit: the values are stored before the job's own ack", func(c *stepCase) {
-		j := c.newJob("plain", emit(1), emitMany(2500, 0), op{Do: "ack"}, emit("late"), note("end")).enqueue()
-		j.reaches("end")
-		j.completes("end")
-		require.Len(c, j.newReader().shown(), 2501)
+		for _, ack := range []string{"ack", "commitAck"} {
+			j := c.newJob("plain", emit(1), emitMany(2500, 0), op{Do: ack}, emit("late"), note("end")).enqueue()
+			j.reaches("end")
+			j.completes("end")
+			require.Len(c, j.newReader().shown(), 2501, ack)
+		}
 	}},
 	{"emit: a rewind retracts the values of the steps that it forgets", func(c *stepCase) {
 		j := c.run(plainStep("a", emit(1)), plainStep("b", emit(2)), plainStep("c", emit(3)), dead("no"))
@@ -265,6 +285,34 @@ var emitScenarios = []stepScenario{
 			require.Equal(c, want, j.newReader().read())
 		}
 	}},
+	{"emit: a refused request fails only the job whose values have caused that", func(c *stepCase) {
+		first := c.withOwnWorker("emits-together", false)
+		refused, other := c.newJob(first.task), c.newJob(first.task, emit(1), note("emitted"))
+		var isSending atomic.Bool
+		held := make(chan struct{})
+		release := sync.OnceFunc(func() { close(held) })
+		defer release()
+		first.replace(first.interceptEmitted(func(server http.Handler, w http.ResponseWriter, r *http.Request) {
+			isSending.Store(true)
+			<-held // so that the other two share the next request
+			server.ServeHTTP(w, r)
+		}), emit(1))
+		refused.replace(refused.interceptEmitted(func(server http.Handler, w http.ResponseWriter, r *http.Request) {
+			if refused.runCount() > 1 {
+				server.ServeHTTP(w, r)
+				return
+			}
+			w.WriteHeader(http.StatusRequestEntityTooLarge)
+		}), emit(1), note("emitted"))
+		first.enqueue()
+		c.eventually("the first request", isSending.Load)
+		refused.enqueue().reaches("emitted")
+		other.enqueue().reaches("emitted")
+		release()
+		other.completes("emitted")
+		require.Equal(c, ":1", other.newReader().read())
+		refused.completes("start emitted | start emitted")
+	}},
 	{"emit: the values of a killed worker are retracted", func(c *stepCase) {
 		for task, step := range map[string]string{"killed-step": "a", "killed-job": ""} {
 			j := c.withOwnWorker(task, step != "")
@@ -300,7 +348,7 @@ var emitScenarios = []stepScenario{
 			return []op{emit("early"), reader.awaiting(`a:"early"`), do("expire", j.expireLease), emit("late")}
 		})))
 		j.enqueue().reaches("expire")
-		c.env.startWorker(c.fixture, scriptTask{Name: j.task, Steps: true}) // its first pop finds the expiry
+		c.env.startWorker(c.fixture, scriptTask{Name: j.task, Steps: true})
 		j.ends("completed")
 		require.Equal(c, `a:retracted a:"new"`, reader.read())
 	}},

@@ -76,6 +76,18 @@ var mailboxScenarios = []stepScenario{
 		j.ends("completed")
 		require.Equal(c, `answer a=1 b=3`, j.lastRun())
 	}},
+	{"mailbox: a job does not complete if its worker fails to close the mailbox", func(c *stepCase) {
+		j := c.newJob("chat")
+		j.replace(j.intercept(func(server http.Handler, w http.ResponseWriter, r *http.Request) {
+			if actionOf(r) == "end-mailbox" && j.runCount() == 1 {
+				w.WriteHeader(http.StatusForbidden)
+				return
+			}
+			server.ServeHTTP(w, r)
+		}), plainStep("answer", j.posting(1)))
+		j.enqueue().fails(`unread values in its mailbox \(1\)`)
+		require.Equal(c, 2, j.runCount())
+	}},
 	{"mailbox: a timeout is replayed without taking a value, and a redrive repeats it", func(c *stepCase) {
 		j := c.newJob("chat", receive("a").withMs(briefMs).caught(), plainStep("remind"), receive("b").withMs(briefMs)).enqueue()
 		j.fails(`SignalTimeout|has not arrived`)
@@ -177,6 +189,14 @@ var mailboxScenarios = []stepScenario{
 		j.ends("completed")
 		require.Equal(c, `a="classified 1" go late=["classified 2"]`, j.lastRun())
 		require.NotContains(c, c.query(`SELECT queen.get_journal_v1($1)::text`, j.reference())[0], "classified")
+	}},
+	{"mailbox: a job has passed a patch if it has begun to receive, but not if a value has only arrived", func(c *stepCase) {
+		arrived, received := c.newJob("chat", awaitGo, receive("a")).enqueue(), c.newJob("chat", receive("a"), awaitGo).enqueue()
+		arrived.waitsFor("go")
+		arrived.post(1)
+		received.post(1)
+		require.Equal(c, `go check=true (fraud) fraud a=1`, arrived.resumeWith(awaitGo, fraudCheck, receive("a")))
+		require.Equal(c, `check=false a=1 go`, received.resumeWith(fraudCheck, receive("a"), awaitGo))
 	}},
 	{"mailbox: mistakes", func(c *stepCase) {
 		c.run(receive("a").caught()).fails(`needs? a task with .*[mM]ailbox`)

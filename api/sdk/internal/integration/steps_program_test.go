@@ -266,6 +266,10 @@ func (r scriptRun) executeForValues(ctx context.Context, c op) (any, error) {
 			}
 		}
 		return nil, nil
+	case "commitAck":
+		var t regent.Transaction
+		t.Ack(r.message.PoppedMessage)
+		return nil, second(r.c.Commit(ctx, &t))
 	case "emitted":
 		items := []string{}
 		for item, err := range must(r.tasks[c.Task].Job(r.c, c.Reference)).Emitted(ctx, c.ID) {

@@ -181,6 +181,8 @@ class Run:
                 await done(self.connection.execute(f"SET LOCAL ROLE {value}"))
             case "ack":
                 await self.acknowledge()
+            case "commitAck":
+                await done(self.client.commit(regent.Transaction().ack(self.message)))
             case "sleep":
                 await self.use(regent, "sleep", name, seconds(call) or 0)
             case "sleepUntil":

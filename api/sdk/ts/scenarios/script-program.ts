@@ -2,7 +2,7 @@
 /// <reference lib="esnext.array" />
 import type { Pool, PoolClient } from 'pg';
 import {
-  ChildFailed, ChildTimeout, DeadLetter, Postpone, Regent, RegentError, RetryAfter, SignalTimeout, StepFailed,
+  ChildFailed, ChildTimeout, DeadLetter, Postpone, Regent, RegentError, RetryAfter, SignalTimeout, StepFailed, Transaction,
   type Cancellation, type EmittedItem, type Failure, type HandlerMiddleware, type Priority, type PushMiddleware, type StepMessage, type Task, type TaskChild, type TaskChildren,
   type TaskSpawner,
 } from '../src/index.js';
@@ -101,6 +101,7 @@ async function execute(run: Run, call: Call): Promise<unknown> {
     case 'commit': return void (await run.tx!.query('COMMIT'));
     case 'setRole': return void (await run.tx!.query(`SET LOCAL ROLE ${run.tx!.escapeIdentifier(value as string)}`));
     case 'ack': return acknowledge(run);
+    case 'commitAck': return void (await run.regent.commit(new Transaction().ack(message)));
     case 'sleep': return message.sleep(name, ms ?? 0);
     case 'sleepUntil': return message.sleep(name, new Date(ms!));
     case 'signal': return message.waitForSignal(name, { timeoutMs: ms });
