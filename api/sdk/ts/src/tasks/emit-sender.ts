@@ -19,7 +19,7 @@ interface Batch {
   values: string[];
   bytes: number;
   /** It has been sent or is full, and values has their joined text. */
-  isSealed?: boolean;
+  isSealed: boolean;
 }
 
 /** Collects the values of one run of a step, or of a handler without steps. */
@@ -61,7 +61,7 @@ export class Emitter {
 
   private openBatch(): Batch {
     if (!this.hasBatches) this.sender.enqueue(this);
-    if (this.batches.at(-1)?.isSealed ?? true) this.batches.push({ number: this.numbered++, values: [], bytes: 0 });
+    if (this.batches.at(-1)?.isSealed ?? true) this.batches.push({ number: this.numbered++, values: [], bytes: 0, isSealed: false });
     return this.batches.at(-1)!;
   }
 
