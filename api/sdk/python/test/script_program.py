@@ -182,6 +182,7 @@ class Run:
             case "ack":
                 await self.acknowledge()
             case "commitAck":
+                assert self.message
                 await done(self.client.commit(regent.Transaction().ack(self.message)))
             case "sleep":
                 await self.use(regent, "sleep", name, seconds(call) or 0)

@@ -12,7 +12,7 @@ from unittest import mock
 
 import httpx
 
-from regent import AsyncRegent, DeadLetter, EmittedItem, JobFailed, Regent, astep, emit, job_reference, step
+from regent import AsyncRegent, DeadLetter, EmittedItem, JobFailed, Message, Regent, astep, emit, job_reference, step
 from regent._tasks._emit_sender import Emitter
 from regent._tasks._journal_link import Link
 from regent.testing import capture
@@ -108,7 +108,7 @@ class CapturedValues(unittest.TestCase):
         task = self.regent.task("repeated")(lambda _: work())
         call = task._call
 
-        def call_twice(message: object) -> object:  # as middleware that retries does
+        def call_twice(message: Message) -> object:  # as middleware that retries does
             with contextlib.suppress(OSError):
                 call(message)
             return call(message)
