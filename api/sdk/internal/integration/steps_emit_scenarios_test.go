@@ -324,9 +324,13 @@ var emitScenarios = []stepScenario{
 			}
 			j.replace(calls...)
 			j.enqueue().reaches("gate")
+			killed := *j.status().Worker
 			require.NoError(c, c.worker.Process.Kill())
-			j.expireLease()
 			c.env.startWorker(c.fixture, scriptTask{Name: task, Steps: step != ""})
+			c.eventually("the next run", func() bool { // a pop of the killed worker may still wait, and lease the job again
+				c.expireLeasesWhere(`lease IN (SELECT lease_id FROM queen.log_open_messages WHERE worker_name = '` + killed + `')`)
+				return j.runCount() > 1
+			})
 			j.ends("completed")
 			require.Equal(c, step+":retracted "+step+`:"whole"`, reader.read())
 		}
