@@ -118,7 +118,8 @@ class BaseTask(Generic[V, R]):
         if self._manages_steps:
             return call_emitting(self._function.call, message)
         if self._settings.steps:
-            return call_function(self._settings.retries, self._function.call, message, has_mailbox=self._settings.mailbox)
+            retries, has_mailbox = self._settings.retries, self._settings.mailbox
+            return call_function(retries, self._function.call, message, has_mailbox=has_mailbox)
         return call_function(None, call_emitting, self._function.call, message)
 
     def _call_directly(self, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
