@@ -12,7 +12,7 @@ const pool = new Pool({ connectionString: config.database, max: 30, allowExitOnI
 
 const ownItems = (stages: Part[][]) => stages.flat().filter((part) => part.kind !== 'tour').map((part) => part.name);
 
-async function callAndEmit(message: Pick<TaskMessage, 'emit'>, path: string, leg: Leg, signal: AbortSignal): Promise<string> {
+async function callAndEmit(message: Pick<TaskMessage<unknown>, 'emit'>, path: string, leg: Leg, signal: AbortSignal): Promise<string> {
   const run = randomUUID();
   message.emit(`${run} begins`);
   try {
