@@ -83,7 +83,7 @@ func limitCounting(t *testing.T, s *site, partitions string) {
 
 // withoutProbe lists what needs none, because it reads no stored data or only the row that it changes.
 var withoutProbe = map[string][]string{
-	"page": {"create-queue", "push", "push-copy", "pause-queue", "pause-group", "limit-group", "dead-letter-message", "cancel-job",
+	"page": {"create-queue", "push", "push-copy", "pause-queue", "pause-group", "lift-holds", "limit-group", "dead-letter-message", "cancel-job",
 		"force-cancel-job", "retry-job", "rewind-job", "signal-job", "send-to-job", "replay", "delete-dead-letters", "cancel-timer", "create-schedule", "pause-schedule", "fire-schedule",
 		"delete-schedule", "delete-key", "delete-stream", "pause", "enqueue", "detach-task", "edit-key"},
 	"command": {"ack", "bench", "context delete", "context list", "context set", "context show", "context use", "dev", "dlq replay",

@@ -22,8 +22,9 @@ DECLARE
     v_is_stored boolean;
 BEGIN
     PERFORM queen._require_read_committed();
-    IF p_values IS NULL OR NOT queen._is_list(p_values) OR num_nulls(VARIADIC p_values) > 0 THEN
-        PERFORM queen._raise('QN400', 'values must be an array with one dimension and no NULL; write the JSON null', 'values');
+    PERFORM queen._check_lengths('values', queen._list_length(p_values));
+    IF p_values IS NULL OR num_nulls(VARIADIC p_values) > 0 THEN
+        PERFORM queen._raise('QN400', 'values must be an array without NULL; write the JSON null', 'values');
     END IF;
     r_batch.partition_id := p_partition_id;
     r_batch."offset" := p_offset;
