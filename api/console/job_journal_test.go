@@ -72,8 +72,13 @@ func (r run) spawn(name string, children int, reason string, statuses ...string)
 }
 
 // populateJournal creates a job that has a step, a failed child and a wait for a signal, with name as every name and value.
-// It also creates a dead letter and a canceling job.
+// It also creates a dead letter, a canceling job, and a job that has emitted a value, has one in its mailbox and holds its task.
 func (s site) populateJournal(name string) {
+	chat, _ := s.startWithMailbox("chat" + name)
+	chat.emit(name, 1, name)
+	s.sql(`SELECT queen.send_to_job_v1($1, to_json($2::text), $2)`, wire.Reference("chat"+name, chat.message.Partition, "parent", 0), name)
+	s.sql(`SELECT queen.hold_jobs_v1($1, $2, 'task', 3600000)`, chat.message.PartitionID, chat.message.LeaseID)
+
 	r, _ := s.start("steps" + name)
 	r.journal("record", object{"name": name, "value": name})
 	r.journal("record", object{"name": "failed" + name, "error": name})

@@ -2,6 +2,7 @@ package console_test
 
 import (
 	"net/http"
+	"net/url"
 	"regexp"
 	"testing"
 
@@ -10,7 +11,7 @@ import (
 
 // startWithMailbox is start for a task with a mailbox.
 func (s site) startWithMailbox(queue string) (run, string) {
-	s.call("resources/queues/"+queue+"/definition", object{"jobs": object{"mailbox": true}})
+	s.call("resources/queues/"+url.PathEscape(queue)+"/definition", object{"jobs": object{"mailbox": true}})
 	return s.start(queue)
 }
 

@@ -53,7 +53,7 @@ func TestPagesOfWhatIsGone(t *testing.T) {
 	}
 
 	s.deleteEverything()
-	for _, queue := range []string{"taskorders", "stepsorders", "spawnorders"} {
+	for _, queue := range []string{"taskorders", "stepsorders", "spawnorders", "chatorders"} {
 		s.ok(s.send(http.MethodDelete, "/api/v1/resources/queues/"+queue, ""))
 	}
 	for _, page := range pages {

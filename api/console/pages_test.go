@@ -86,7 +86,7 @@ func TestEveryPageForEveryRole(t *testing.T) {
 		denied  []string
 	}{
 		"admin":             {s.as("admin", ""), nil},
-		"read-write":        {s.as("read-write", ""), []string{"delete-queue", "delete-group", "purge", "delete-dead-letters", "pause", "pause-queue", "pause-group", "limit-group", "dead-letter-message", "delete-stream", "adopt-task", "detach-task"}},
+		"read-write":        {s.as("read-write", ""), []string{"delete-queue", "delete-group", "purge", "delete-dead-letters", "pause", "pause-queue", "pause-group", "lift-holds", "limit-group", "dead-letter-message", "delete-stream", "adopt-task", "detach-task"}},
 		"read-only":         {s.as("read-only", ""), console.ActionNames()},
 		"read-only server":  {s.server(func(cfg *api.Config) { cfg.ReadOnly = true }), console.ActionNames()},
 		"read-only console": {s.server(func(cfg *api.Config) { cfg.Console = api.ConsoleReadOnly }), console.ActionNames()},

@@ -151,7 +151,6 @@ func actionCases() map[string]actionCase {
 		"pause-queue": {prepare: log("pause-queue?queue=orders&paused=true"),
 			changes: map[string]func(site){"paused or resumed": api(http.MethodPost, "resources/queues/orders/pause", object{})}},
 		"pause-group":         {prepare: log("pause-group" + group + "&paused=true"), changes: controlChanges},
-		"lift-holds":          {prepare: log("lift-holds" + group), changes: controlChanges},
 		"limit-group":         {prepare: log("limit-group" + group), form: []string{"concurrency", "2"}, changes: controlChanges},
 		"dead-letter-message": {prepare: log("dead-letter-message" + group + "&partition=orders&offset=1"), changes: groupChanges},
 		"cancel-job":          {prepare: job("cancel-job?reference=REF", failed)},
@@ -169,6 +168,12 @@ func actionCases() map[string]actionCase {
 			r, page := s.start("orders")
 			r.suspend(object{"kind": "signal_wait", "name": "approved"})
 			return "signal-" + page + "&name=approved"
+		}},
+		"lift-holds": {changes: controlChanges, prepare: func(s site) string {
+			s.populate("orders")
+			pushOne(s)
+			s.sql(`SELECT queen.hold_jobs_v1(p.partition_id, p.lease_id, 'task', 3600000, 'orders') FROM queen.pop_v2('orders', 1, 'orders') p`)
+			return "lift-holds" + group
 		}},
 		"send-to-job": {form: []string{"value", "1"}, prepare: func(s site) string {
 			_, page := s.startWithMailbox("orders")

@@ -114,7 +114,8 @@ BEGIN
     FOR r IN SELECT p.* FROM generate_series(1, 40) i, queen.pop_v2('task', sign(i)::integer) p LOOP
         v_count := v_count + 1;
         PERFORM queen.set_output_v1(r.partition_id, r."offset", r.lease_id, '{"done": true}'),
-            queen.set_progress_v1(r.partition_id, r."offset", r.lease_id, '100');
+            queen.set_progress_v1(r.partition_id, r."offset", r.lease_id, '100'),
+            queen.emit_v1(r.partition_id, r."offset", r.lease_id, '{1,2}');
         PERFORM queen.nack_v1(r.partition_id, ARRAY[r.transaction_id], r.lease_id, NULL,
             CASE v_count % 5 WHEN 0 THEN 'dlq' WHEN 1 THEN 'failed' ELSE 'retry' END, 'an error')
         WHERE v_count % 5 < 3;
@@ -156,6 +157,7 @@ BEGIN
     COMMIT;
     CALL queen.run_maintenance_v1();
     FOR r IN SELECT p.*, i FROM generate_series(1, 20) i, queen.pop_v2('parent', sign(i)::integer) p LOOP
+        PERFORM queen.emit_v1(r.partition_id, r."offset", r.lease_id, '{1,2}', 'step');
         PERFORM queen.record_result_v1(r.partition_id, r."offset", r.lease_id, 'step', '1'),
             queen.log_spawn_jobs_v1(r.partition_id, r."offset", r.lease_id, 'parts', 0, true, 'task', '{1,2,3}', '[{}, {}, {"delayMs": 1}]', '{1,2,3}'),
             queen.log_await_entry_v1(r.partition_id, r."offset", r.lease_id, 'child_wait', 'parts');

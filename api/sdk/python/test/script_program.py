@@ -8,6 +8,7 @@ import asyncio
 import contextlib
 import contextvars
 import json
+import threading
 from collections.abc import AsyncIterator, Coroutine, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field, replace
@@ -232,8 +233,14 @@ class Run:
         if self.is_async:
             await asyncio.gather(*(self.perform([call]) for call in calls))
             return
+        started = threading.Barrier(len(calls))  # or the first call could end before the next thread exists
+
+        def run(call: Call) -> None:
+            started.wait()
+            self.body([call])
+
         with ThreadPoolExecutor(len(calls)) as threads:
-            for future in [threads.submit(contextvars.copy_context().run, self.body, [call]) for call in calls]:
+            for future in [threads.submit(contextvars.copy_context().run, run, call) for call in calls]:
                 future.result()
 
     async def acknowledge(self) -> None:

@@ -53,16 +53,19 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_now timestamptz := clock_timestamp();
     v_group text;
+    v_was_held boolean;
 BEGIN
-    FOR v_group IN
+    FOR v_group, v_was_held IN
         UPDATE queen.held_groups h
         SET held_until = CASE WHEN h.held_until > v_now THEN v_now ELSE h.held_until END, last_set_at = least(h.last_set_at, v_now)
         WHERE h.queue_id = p_queue_id AND queen._matches_group(h.consumer_group, p_group)
-        RETURNING h.consumer_group
+        RETURNING h.consumer_group, v_now IN (h.held_until, h.last_set_at)
     LOOP
         UPDATE queen.held_partitions h SET held_until = v_now
         WHERE h.queue_id = p_queue_id AND h.consumer_group = v_group AND h.held_until > v_now;
-        PERFORM queen._record_queue_changes(ARRAY[p_queue_id]);
+        IF FOUND OR v_was_held THEN
+            PERFORM queen._record_queue_changes(ARRAY[p_queue_id]);
+        END IF;
     END LOOP;
 END $$;
 
