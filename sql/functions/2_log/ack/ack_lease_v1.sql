@@ -19,12 +19,12 @@ BEGIN
     IF current_setting('transaction_isolation') <> 'read committed' THEN
         PERFORM queen._require_read_committed();
     ELSIF cardinality(v_ids) = 1
-       AND queen._complete_one(v_tenant, v_ids[1], v_group, p_lease_id, NULL, NULL) IS NOT NULL THEN
+       AND queen._complete_one(v_tenant, v_ids[1], v_group, p_lease_id, p_offset => NULL, p_transaction_id => NULL) IS NOT NULL THEN
         v_timeout := set_config('lock_timeout', v_timeout, true);
         RETURN NEXT queen._ack_result(0, p_lease_released => true);
         RETURN;
     ELSIF cardinality(v_ids) = 1 THEN
-        PERFORM queen._await_outputs(v_tenant, v_ids[1], v_group, p_lease_id, NULL);
+        PERFORM queen._await_outputs(v_tenant, v_ids[1], v_group, p_lease_id, p_last => NULL);
     END IF;
     FOREACH r_row IN ARRAY queen._complete_leases(v_tenant, v_ids, array_fill(v_group, ARRAY[cardinality(v_ids)]),
         array_fill(p_lease_id, ARRAY[cardinality(v_ids)]), p_offsets => NULL, p_skip_locked => false, p_from_worker => false)

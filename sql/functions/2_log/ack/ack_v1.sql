@@ -25,11 +25,11 @@ BEGIN
     IF (p_status = 'completed') IS TRUE AND v_count > 0 AND queen._is_list(p_transaction_ids)
        AND current_setting('transaction_isolation') = 'read committed'
        AND (CASE WHEN v_count = 1 AND p_transaction_ids[1] IS NOT NULL
-           THEN queen._complete_one(queen._current_tenant(), p_partition_id, v_group, p_lease_id, NULL,
-               p_transaction_ids[1]) IS NOT NULL
+           THEN queen._complete_one(queen._current_tenant(), p_partition_id, v_group, p_lease_id, p_offset => NULL,
+               p_transaction_id => p_transaction_ids[1]) IS NOT NULL
            ELSE queen._advance_cursors(queen._current_tenant(), ARRAY[p_partition_id], ARRAY[v_group],
                queen._whole_batches(ARRAY[p_partition_id], ARRAY[v_group], ARRAY[p_lease_id], ARRAY[v_count],
-                   p_transaction_ids, '{completed}'), NULL, p_from_worker => false) <> '{}' END) THEN
+                   p_transaction_ids, '{completed}'), p_offsets => NULL, p_from_worker => false) <> '{}' END) THEN
         FOR i IN 0..v_count - 1 LOOP
             RETURN NEXT queen._ack_result(i, p_lease_released => true);
         END LOOP;

@@ -36,7 +36,8 @@ BEGIN
         FOR UPDATE;
     END IF;
     IF 0 <= ANY (r_ack.offsets) AND 'completed' = ANY (v_statuses) THEN -- a worker lists its completions by offset
-        PERFORM queen._end_awaiting(NULL, r_ack.partition_id, r_ack.lease_id, max(u.at))
+        PERFORM queen._end_awaiting(p_tenant_id => NULL, p_partition_id => r_ack.partition_id, p_lease_id => r_ack.lease_id,
+            p_last => max(u.at))
         FROM unnest(r_ack.offsets, v_statuses) u (at, status) WHERE u.status = 'completed';
     END IF;
     IF (r_ack.allow_repeat AND r_cursor.completed_lease_id = r_ack.lease_id COLLATE "C") IS TRUE
@@ -74,8 +75,9 @@ BEGIN
     r_decision := queen._decide_acks(r_cursor, r_resolved.at, v_statuses, r_ack);
     IF r_decision.committed > r_cursor.committed OR r_decision.released THEN
         IF cardinality(v_ids) = 1 AND r_resolved.at[1] > r_cursor.committed + 1 AND queen._may_be_worker(r_cursor.worker_name) THEN
-            PERFORM queen._await_outputs(NULL, r_ack.partition_id, r_ack.consumer_group, r_cursor.worker_id,
-                least(r_decision.committed, r_resolved.at[1] - 1));
+            PERFORM queen._await_outputs(p_tenant_id => NULL, p_partition_id => r_ack.partition_id, p_group => r_ack.consumer_group,
+                p_lease_id => r_cursor.worker_id,
+                p_last => least(r_decision.committed, r_resolved.at[1] - 1));
         END IF;
         r_after := queen._acknowledge(r_cursor, r_ack, r_decision, r_resolved.at, v_statuses);
         IF r_after.retry_at IS NOT NULL THEN

@@ -21,7 +21,7 @@ BEGIN
     ELSIF r_cursor.completed_lease_id = p_lease_id COLLATE "C" AND (p_offset > r_cursor.committed) IS NOT TRUE THEN
         repeated := true;
     ELSE
-        error := coalesce(queen._lease_error(r_cursor, coalesce(nullif(p_lease_id, ''), '-'), true),
+        error := coalesce(queen._lease_error(r_cursor, coalesce(nullif(p_lease_id, ''), '-'), p_require_lease => true),
             CASE WHEN r_cursor.batch_end IS NULL THEN 'no leased batch'
                  WHEN p_offset > r_cursor.batch_end THEN 'position beyond leased batch' END);
         repeated := error IS NULL AND p_offset <= r_cursor.committed AND p_offset < r_cursor.batch_end;

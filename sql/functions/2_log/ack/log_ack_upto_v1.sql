@@ -21,8 +21,9 @@ DECLARE
 BEGIN
     PERFORM queen._check_positions(p_partition_ids, p_consumer_groups, p_lease_ids, p_offsets);
     IF p_ok THEN
-        v_rows := queen._complete_leases(NULL, coalesce(p_partition_ids, '{}'), p_consumer_groups, p_lease_ids,
-            p_offsets, p_skip_locked => false, p_from_worker => true);
+        v_rows := queen._complete_leases(p_tenant_id => NULL, p_partition_ids => coalesce(p_partition_ids, '{}'),
+            p_groups => p_consumer_groups, p_lease_ids => p_lease_ids,
+            p_offsets => p_offsets, p_skip_locked => false, p_from_worker => true);
     ELSE
         v_rows := queen._release_leases(p_partition_ids, p_consumer_groups, p_lease_ids, p_offsets);
     END IF;
@@ -58,18 +59,21 @@ DECLARE
 BEGIN
     r_ack.statuses := array_fill('retry'::text, ARRAY[v_count]);
     r_ack.offsets := p_offsets;
-    v_done := ARRAY(SELECT r.grp FROM queen._release_single_leases(NULL, p_partition_ids, p_groups, p_lease_ids,
-        ARRAY(SELECT generate_series(1, v_count)), r_ack) r); -- this locks all cursors
+    v_done := ARRAY(SELECT r.grp FROM queen._release_single_leases(p_tenant_id => NULL, p_partition_ids => p_partition_ids,
+        p_groups => p_groups, p_lease_ids => p_lease_ids,
+        p_ends => ARRAY(SELECT generate_series(1, v_count)), r_ack => r_ack) r); -- this locks all cursors
     FOR i IN 1..v_count LOOP
         IF i = ANY (v_done) THEN
             v_rows := array_append(v_rows, queen._completion_result(i - 1, p_lease_released => true));
             CONTINUE;
         ELSIF queen._is_open_lease(p_lease_ids[i]) THEN
-            v_rows := array_append(v_rows, queen._ack_open_lease(NULL, p_partition_ids[i], p_groups[i], p_lease_ids[i],
-                NULL, 'retry', p_skip_locked => false, p_item => i - 1));
+            v_rows := array_append(v_rows, queen._ack_open_lease(p_tenant_id => NULL, p_partition_id => p_partition_ids[i],
+                p_group => p_groups[i], p_lease_id => p_lease_ids[i],
+                p_offset => NULL, p_status => 'retry', p_skip_locked => false, p_item => i - 1));
             CONTINUE;
         END IF;
-        v_error := (queen._check_completion(NULL, p_partition_ids[i], p_groups[i], p_lease_ids[i], p_offsets[i])).error;
+        v_error := (queen._check_completion(p_tenant_id => NULL, p_partition_id => p_partition_ids[i], p_group => p_groups[i],
+            p_lease_id => p_lease_ids[i], p_offset => p_offsets[i])).error;
         PERFORM queen._release_cursor(c) FROM queen.log_consumers c
         WHERE c.partition_id = p_partition_ids[i] AND c.consumer_group = p_groups[i] AND c.worker_id = p_lease_ids[i]
           AND v_error IS NULL;

@@ -55,7 +55,7 @@ BEGIN
         PERFORM queen._raise('QN400', 'p_stacks must have one dimension and begin at 1', 'p_stacks');
     END IF;
     IF p_counts = '{1}' AND p_statuses[1] = 'completed' AND queen._complete_one(v_tenant, p_partition_ids[1],
-        p_consumer_groups[1], p_lease_ids[1], NULL, p_transaction_ids[1]) IS NOT NULL THEN
+        p_consumer_groups[1], p_lease_ids[1], p_offset => NULL, p_transaction_id => p_transaction_ids[1]) IS NOT NULL THEN
         RETURN NEXT queen._ack_result(0, p_lease_released => true);
         RETURN;
     END IF;
@@ -71,7 +71,8 @@ BEGIN
                 FROM unnest(p_partition_ids, v_leases) WITH ORDINALITY u (id, lease, ord)
                 ORDER BY u.ord);
         END IF;
-        FOREACH r_done IN ARRAY queen._advance_cursors(v_tenant, p_partition_ids, p_consumer_groups, v_leases, NULL, p_from_worker => false)
+        FOREACH r_done IN ARRAY queen._advance_cursors(v_tenant, p_partition_ids, p_consumer_groups, v_leases, p_offsets => NULL,
+            p_from_worker => false)
         LOOP
             v_done := array_append(v_done, r_done.item + 1);
             FOR i IN v_ends[r_done.item + 1] - p_counts[r_done.item + 1]..v_ends[r_done.item + 1] - 1 LOOP

@@ -24,7 +24,7 @@ DECLARE
 BEGIN
     PERFORM queen._check_positions(p_partition_ids, p_consumer_groups, p_lease_ids, p_offsets);
     v_completed := CASE WHEN cardinality(p_partition_ids) = 1 THEN queen._complete_one(queen._tenant(p_tenant_id),
-        p_partition_ids[1], p_consumer_groups[1], p_lease_ids[1], p_offsets[1], NULL) END;
+        p_partition_ids[1], p_consumer_groups[1], p_lease_ids[1], p_offsets[1], p_transaction_id => NULL) END;
     IF v_completed IS NOT NULL THEN
         RETURN NEXT queen._completion_result(0, p_lease_released => true, p_completed => v_completed);
         RETURN;

@@ -28,8 +28,9 @@ BEGIN
     RETURN QUERY
     SELECT (u.ord - 1)::integer, e.renewed, e.expires_at, e.locked, e.exclusive
     FROM unnest(p_lease_ids, p_unstarted) WITH ORDINALITY u (id, unstarted, ord)
-    CROSS JOIN LATERAL queen._extend_lease(v_tenant, u.id, p_seconds, true, p_alone, p_timed_out, u.unstarted,
-        p_consumer_group, p_alive, p_stopping, p_shared) e;
+    CROSS JOIN LATERAL queen._extend_lease(v_tenant, u.id, p_seconds, p_skip_locked => true, p_alone => p_alone,
+        p_timed_out => p_timed_out, p_unstarted => u.unstarted,
+        p_group => p_consumer_group, p_alive => p_alive, p_stopping => p_stopping, p_shared => p_shared) e;
 END $$;
 COMMENT ON FUNCTION queen.log_extend_leases_v1(text[], integer, uuid, boolean, boolean, integer[], text, boolean, boolean, boolean) IS
 'Extends active leases to at least p_seconds from now, and returns one row for each. A lease whose cursor another '

@@ -43,7 +43,7 @@ BEGIN
     UPDATE queen.queues q SET paused_at = CASE WHEN p_paused THEN clock_timestamp() END
     WHERE q.id = v_queue_id AND (q.paused_at IS NOT NULL) <> p_paused;
     IF FOUND THEN
-        PERFORM queen._controls_changed(v_queue_id, NULL);
+        PERFORM queen._controls_changed(v_queue_id, p_group => NULL);
     END IF;
     PERFORM queen._lift_holds(v_queue_id, p_group => NULL) WHERE NOT p_paused;
     v_timeout := set_config('lock_timeout', v_timeout, true);

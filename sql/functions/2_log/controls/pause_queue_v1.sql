@@ -11,7 +11,7 @@ CREATE OR REPLACE FUNCTION queen.pause_queue_v1(
 ) RETURNS json
 LANGUAGE sql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
-    SELECT queen._set_queue_paused(p_queue, queen._tenant(p_tenant_id), true)
+    SELECT queen._set_queue_paused(p_queue, queen._tenant(p_tenant_id), p_paused => true)
 $$;
 COMMENT ON FUNCTION queen.pause_queue_v1(text, uuid) IS
 'Stops deliveries from a queue to all groups. Pushes and acks continue, and so do the leases that have begun.';

@@ -11,7 +11,7 @@ CREATE OR REPLACE FUNCTION queen.resume_queue_v1(
 ) RETURNS json
 LANGUAGE sql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
-    SELECT queen._set_queue_paused(p_queue, queen._tenant(p_tenant_id), false)
+    SELECT queen._set_queue_paused(p_queue, queen._tenant(p_tenant_id), p_paused => false)
 $$;
 COMMENT ON FUNCTION queen.resume_queue_v1(text, uuid) IS
 'Undoes pause_queue_v1, and lifts all holds on the queue. Groups that were paused separately stay paused, and are listed in pausedGroups.';

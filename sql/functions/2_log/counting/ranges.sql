@@ -92,7 +92,7 @@ LANGUAGE plpgsql STABLE ROWS 10 AS $$
 DECLARE
     v_changed uuid[] := queen._changed_ranges(p_queue_id, (
         SELECT CASE WHEN p.started_at <= clock_timestamp() THEN p.scanned_to ELSE '-infinity' END
-        FROM queen._maintenance_position('stats_refresh', NULL) p));
+        FROM queen._maintenance_position('stats_refresh', p_queue_id => NULL) p));
 BEGIN
     RETURN QUERY
     SELECT CASE WHEN r.row_versions IS NOT NULL AND r.first_id IN (SELECT unnest(v_changed))

@@ -68,7 +68,7 @@ BEGIN
             SELECT v_i - 1, r_out.safe_time, r_out.safe_time_degraded, r_out.safe_time_held_by, h.name,
                    h.head_offset, h.log_start, queen._last_write(h.last_write_at, h.head_stamp),
                    CASE WHEN row_number() OVER () = v_limit
-                       THEN queen._changed_cursor('n', v_queue_id, v_next_safe, NULL, h.name) END,
+                       THEN queen._changed_cursor('n', v_queue_id, v_next_safe, p_at => NULL, p_name => h.name) END,
                    NULL::text
             FROM (
                 SELECT p.name, p.head_offset, p.log_start, p.last_write_at, p.head_stamp FROM queen.partition_head p

@@ -100,7 +100,7 @@ BEGIN
     ) m
     OFFSET queen._reset_batch_size() LIMIT 1;
     IF r_excess.n = 1 THEN
-        PERFORM queen._lock_cursors(p_queue_id, p_group, ARRAY[r_excess.id], r.since, NULL);
+        PERFORM queen._lock_cursors(p_queue_id, p_group, ARRAY[r_excess.id], r.since, p_offset => NULL);
         v_target := least(queen._reset_target(r_excess.id, r.since), r_excess."offset" - 1);
         v_skipped := queen._skip_open(r_excess.id, p_group, -1, v_target, v_target);
         PERFORM queen._skip_open(r_excess.id, p_group, v_target + 1, r_excess."offset" - 1, v_target);
@@ -117,17 +117,17 @@ BEGIN
         RETURN queen._delete_cursors(v_ids, p_group);
     END IF;
     v_ids := queen._unfinished_among(p_queue_id, p_group, ARRAY(SELECT unnest(v_ids) EXCEPT SELECT unnest(v_written)));
-    PERFORM queen._lock_cursors(p_queue_id, p_group, v_ids || v_written, r.since, NULL);
+    PERFORM queen._lock_cursors(p_queue_id, p_group, v_ids || v_written, r.since, p_offset => NULL);
     -- Until its start had committed, the group could complete later messages, which a seek to the end must not repeat.
     IF r.since = r.started_at THEN
         v_written := ARRAY(
             SELECT h.id FROM queen.partition_head h
             WHERE h.id = ANY (v_written) AND (
                 SELECT c.claimed_at IS NOT NULL AND c.next_due IS NULL AND c.committed > t.committed
-                FROM queen.log_consumers c, queen._position_before(h.id, h.log_start, h.head_offset, r.since, NULL) t
+                FROM queen.log_consumers c, queen._position_before(h.id, h.log_start, h.head_offset, r.since, p_offset => NULL) t
                 WHERE c.partition_id = h.id AND c.consumer_group = p_group) IS NOT TRUE);
     END IF;
-    r_seek := queen._apply_seek(p_queue_id, p_group, v_ids || v_written, r.since, NULL);
+    r_seek := queen._apply_seek(p_queue_id, p_group, v_ids || v_written, r.since, p_offset => NULL);
     UPDATE queen.group_resets x SET skipped = x.skipped + r_seek.skipped WHERE x.queue_id = p_queue_id AND x.consumer_group = p_group;
     RETURN r_seek.cursors;
 END $$;
@@ -137,7 +137,8 @@ CREATE OR REPLACE FUNCTION queen._reset_target(p_partition_id uuid, p_since time
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN (
-        SELECT t.committed FROM queen.partition_head h, queen._position_before(h.id, h.log_start, h.head_offset, p_since, NULL) t
+        SELECT t.committed FROM queen.partition_head h, queen._position_before(h.id, h.log_start, h.head_offset, p_since,
+            p_offset => NULL) t
         WHERE h.id = p_partition_id);
 END $$;
 

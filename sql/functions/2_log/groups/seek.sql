@@ -34,7 +34,7 @@ BEGIN
     IF p_in_steps AND p_partition IS NULL
         AND (p_since < clock_timestamp() OR coalesce(queen._latest_clock() <= clock_timestamp(), true))
         AND queen._needs_steps(p_queue_id, least(coalesce(v_watermark, '-infinity'),
-            (SELECT s.watermark FROM queen._watermark_since(p_queue_id, p_since, NULL) s WHERE p_since IS NOT NULL))) THEN
+            (SELECT s.watermark FROM queen._watermark_since(p_queue_id, p_since, p_mark => NULL) s WHERE p_since IS NOT NULL))) THEN
         PERFORM queen._begin_reset(p_queue_id, p_group, coalesce(p_since, 'infinity'), v_mark);
         SELECT 0, 0 INTO cursors, skipped;
         RETURN;

@@ -120,7 +120,7 @@ DECLARE
     v_taken integer[];
 BEGIN
     FOR v_try IN 1..3 LOOP
-        v_slots := queen._free_slots(r_controls, p_wanted, true);
+        v_slots := queen._free_slots(r_controls, p_wanted, p_lock => true);
         -- Another pop may have committed just before the lock.
         v_taken := ARRAY(
             SELECT l.slot FROM queen._slot_holders(r_controls.queue_id, r_controls.consumer_group) l

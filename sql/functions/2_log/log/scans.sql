@@ -65,8 +65,9 @@ DECLARE
     v_horizon timestamptz := queen._change_horizon();
     r_previous record;
 BEGIN
-    SELECT * INTO r_previous FROM queen._maintenance_position(p_task, NULL);
-    PERFORM queen._store_maintenance_position(p_task, NULL, '', v_horizon, p_started_at => clock_timestamp());
+    SELECT * INTO r_previous FROM queen._maintenance_position(p_task, p_queue_id => NULL);
+    PERFORM queen._store_maintenance_position(p_task, p_queue_id => NULL, p_settings => '', p_scanned_to => v_horizon,
+        p_started_at => clock_timestamp());
     RETURN CASE WHEN r_previous.started_at <= clock_timestamp() AND NOT queen._has_unrecorded_deletion(r_previous.scanned_to)
         THEN r_previous.scanned_to ELSE '-infinity' END;
 END $$;

@@ -26,7 +26,7 @@ BEGIN
         RETURN;
     END IF;
     v_at := queen._find_message(r_part.id, r_part.log_start, p_transaction_id);
-    SELECT m.* INTO r_out FROM queen._message_at(r_queue, r_part.id, r_part.name, v_at, NULL) m;
+    SELECT m.* INTO r_out FROM queen._message_at(r_queue, r_part.id, r_part.name, v_at, p_group => NULL) m;
     IF r_out.id IS NULL THEN
         SELECT d.message_id, d.transaction_id, 0, r_part.id, r_queue.name, r_part.name, coalesce(r_queue.namespace, ''),
                coalesce(r_queue.task, ''), 'dead_letter', 'completed', 0, 0, d.trace_id::text, d.producer_sub,

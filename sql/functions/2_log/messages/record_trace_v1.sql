@@ -35,7 +35,7 @@ BEGIN
         AND NOT queen._owns_partition(v_tenant, p_partition_id) THEN
         PERFORM queen._raise('QN404', 'Message not found');
     END IF;
-    PERFORM queen._check_items(ARRAY[p_transaction_id], NULL);
+    PERFORM queen._check_items(ARRAY[p_transaction_id], p_keys => NULL);
     PERFORM queen._check_name(coalesce(p_consumer_group, ''), 'consumerGroup');
     PERFORM queen._check_name(coalesce(p_event_type, ''), 'eventType');
     FOREACH v_name IN ARRAY v_names LOOP

@@ -12,7 +12,7 @@ LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 BEGIN
     PERFORM queen._check_name(p_queue, 'queue'), queen._check_name(coalesce(p_partition, 'Default'), 'partition'),
-        queen._check_items(ARRAY[p_transaction_id], NULL);
+        queen._check_items(ARRAY[p_transaction_id], p_keys => NULL);
     IF coalesce(p_transaction_id, '') = '' THEN
         PERFORM queen._raise('QN400', 'transactionId must not be empty', 'transactionId');
     ELSIF p_offset < 0 THEN

@@ -36,7 +36,7 @@ BEGIN
         PERFORM queen._raise('QN400', format('%s cannot be set until group %s has finished the messages that it received '
             'while the queue was unordered', r_needs.option, to_json(min(c.consumer_group))), r_needs.option)
         FROM queen.log_consumers c
-        WHERE c.partition_id = ANY ((SELECT queen._searched_partitions(r_queue.id, NULL))::uuid[])
+        WHERE c.partition_id = ANY ((SELECT queen._searched_partitions(r_queue.id, p_group => NULL))::uuid[])
           AND queen._first_due(c.partition_id, c.consumer_group, c.next_due) IS NOT NULL
         HAVING count(*) > 0;
     ELSIF r_before.ordered AND NOT r_queue.ordered THEN
@@ -49,7 +49,7 @@ BEGIN
                 'needs its order', to_json(v_query)), 'ordered');
         END IF;
         -- A lease may be ending in a back-off, in a transaction that has seen the queue as ordered.
-        v_ids := queen._searched_partitions(r_queue.id, NULL);
+        v_ids := queen._searched_partitions(r_queue.id, p_group => NULL);
         PERFORM FROM queen.log_consumers c
         WHERE c.partition_id = ANY (v_ids) AND (c.retry_at > clock_timestamp() OR c.worker_id IS NOT NULL)
         ORDER BY c.partition_id, c.consumer_group FOR UPDATE;

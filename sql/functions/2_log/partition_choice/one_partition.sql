@@ -24,7 +24,7 @@ BEGIN
     END IF;
     IF r_queue.ordered THEN
         IF v_number IS NULL THEN
-            v_number := (queen._free_numbers(r_queue, p_nonce, 1, true))[1];
+            v_number := (queen._free_numbers(r_queue, p_nonce, 1, p_alone => true))[1];
         END IF;
         v_setting := queen._record_spread(r_queue.name);
     ELSIF p_headers IS NOT NULL OR v_number IS NULL THEN
@@ -46,12 +46,14 @@ CREATE OR REPLACE FUNCTION queen._common_number(
 ) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_number integer := queen._message_number(p_ids[1], p_keys[1], NULL, r_queue.spread, 0, r_queue.name);
+    v_number integer := queen._message_number(p_ids[1], p_keys[1], p_headers => NULL, p_spread => r_queue.spread, p_numbered => 0,
+        p_unordered_queue => r_queue.name);
 BEGIN
     IF r_queue.ordered OR strpos(array_to_string(p_headers, ''), '"regent-priority"') > 0 THEN
         RETURN NULL;
     END IF;
     PERFORM FROM (SELECT unnest(p_ids) AS id, unnest(p_keys) AS key) u
-    WHERE queen._message_number(u.id, u.key, NULL, r_queue.spread, 0, r_queue.name) IS DISTINCT FROM v_number LIMIT 1;
+    WHERE queen._message_number(u.id, u.key, p_headers => NULL, p_spread => r_queue.spread, p_numbered => 0,
+        p_unordered_queue => r_queue.name) IS DISTINCT FROM v_number LIMIT 1;
     RETURN CASE WHEN NOT FOUND THEN coalesce(v_number, queen._lock_pooled(r_queue, p_nonce, 0)) END;
 END $$;

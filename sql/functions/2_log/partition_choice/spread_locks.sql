@@ -25,7 +25,7 @@ BEGIN
         PERFORM queen._provision_unless_busy(p_queues, p_partitions, p_tenant_id);
         v_groups := queen._resolve_groups(p_queues, p_partitions, p_tenant_id);
     END IF;
-    RETURN array_position(queen._lock_partitions(v_groups, true), NULL) IS NULL;
+    RETURN array_position(queen._lock_partitions(v_groups, p_skip_locked => true), NULL) IS NULL;
 END $$;
 
 -- Calls _try_lock_spread for one partition. Each push of a transaction may meet a partition that another transaction is

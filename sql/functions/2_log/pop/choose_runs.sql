@@ -53,7 +53,7 @@ BEGIN
         IF v_runs <> '{}' THEN
             r_batch.skipped := NULL; -- the first batch reports it
             r_batch := (queen._trim_batches(r_pop, ARRAY[r_batch], least(v_turn * v_size,
-                p_messages - cardinality(v_runs)), NULL))[1];
+                p_messages - cardinality(v_runs)), p_leases => NULL))[1];
         END IF;
     END IF;
 

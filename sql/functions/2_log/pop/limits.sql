@@ -23,7 +23,7 @@ BEGIN
         r_pop.max_partitions := CASE WHEN r_controls.max_concurrency - v_wanted >= (
             SELECT coalesce(max(s.slot), 0) FROM queen.group_slots s
             WHERE s.queue_id = r_pop.queue_id AND s.consumer_group = r_pop.consumer_group
-        ) THEN v_wanted ELSE cardinality(queen._free_slots(r_controls, v_wanted, false)) END;
+        ) THEN v_wanted ELSE cardinality(queen._free_slots(r_controls, v_wanted, p_lock => false)) END;
         r_pop.max_messages := CASE WHEN r_pop.max_partitions > 0 THEN r_pop.max_messages ELSE 0 END;
     END IF;
     r_pop.controls := r_controls;
@@ -57,11 +57,11 @@ BEGIN
         IF NOT queen._lock_bucket(r_pop.queue_id, r_pop.consumer_group) THEN
             RETURN '{}';
         END IF;
-        p_batches := queen._trim_batches(r_pop, p_batches, floor(queen._tokens(r_controls))::integer, NULL);
+        p_batches := queen._trim_batches(r_pop, p_batches, floor(queen._tokens(r_controls))::integer, p_leases => NULL);
     END IF;
     IF r_controls.max_concurrency IS NOT NULL THEN
         v_slots := queen._lock_slots(r_controls, (SELECT sum(coalesce(b.leases, 1))::integer FROM unnest(p_batches) b));
-        p_batches := queen._trim_batches(r_pop, p_batches, NULL, cardinality(v_slots));
+        p_batches := queen._trim_batches(r_pop, p_batches, p_messages => NULL, p_leases => cardinality(v_slots));
     END IF;
     IF cardinality(p_batches) = 0 THEN
         RETURN '{}';

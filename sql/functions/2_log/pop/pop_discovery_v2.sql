@@ -17,9 +17,10 @@ AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();
     v_slices queen.slice_row[] := (queen._pop_labelled(
-        queen._new_pop(NULL, p_group, p_batch, p_max_partitions, p_lease_seconds, p_auto_ack, p_subscription_mode,
-            p_subscription_from),
-        p_namespace, p_task, p_conflation, NULL)).slices;
+        queen._new_pop(p_tenant_id => NULL, p_group => p_group, p_batch => p_batch, p_max_partitions => p_max_partitions,
+            p_lease_seconds => p_lease_seconds, p_auto_ack => p_auto_ack, p_subscription_mode => p_subscription_mode,
+            p_subscription_from => p_subscription_from),
+        p_namespace, p_task, p_conflation, p_waited_ms => NULL)).slices;
 BEGIN
     RETURN QUERY SELECT * FROM queen._popped_messages(v_slices);
     v_timeout := set_config('lock_timeout', v_timeout, true);

@@ -76,7 +76,7 @@ BEGIN
         END IF;
         IF r_queue.unordered AND queen._has_priorities(r_queue.queue_id) THEN
             CONTINUE WHEN slices IS NOT NULL; -- an open lease cannot continue another
-            slices := nullif(queen._pop(r_queue, NULL), '{}');
+            slices := nullif(queen._pop(r_queue, p_ids => NULL), '{}');
             CONTINUE WHEN slices IS NULL;
             RETURN;
         ELSIF r_queue.has_controls THEN

@@ -23,8 +23,9 @@ AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();
     r_pop queen._pop_request := queen._subscribe(
-        queen._new_pop(NULL, p_group, p_batch, p_max_partitions, p_lease_seconds, p_auto_ack, p_subscription_mode,
-            p_subscription_from),
+        queen._new_pop(p_tenant_id => NULL, p_group => p_group, p_batch => p_batch, p_max_partitions => p_max_partitions,
+            p_lease_seconds => p_lease_seconds, p_auto_ack => p_auto_ack, p_subscription_mode => p_subscription_mode,
+            p_subscription_from => p_subscription_from),
         p_queue, p_partition, p_conflation, p_waited_ms);
     v_slices queen.slice_row[] := queen._pop(r_pop, queen._partition_list(r_pop.queue_id, p_partition));
 BEGIN

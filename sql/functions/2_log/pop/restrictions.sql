@@ -93,13 +93,13 @@ BEGIN
                 v_clear := v_clear - 1;
             END IF;
             IF r_pop.conflates IS NOT TRUE THEN
-                RETURN v_runs || queen._trim_batches(r_pop, ARRAY[r_batch], v_clear, NULL);
+                RETURN v_runs || queen._trim_batches(r_pop, ARRAY[r_batch], v_clear, p_leases => NULL);
             END IF;
             r_earlier := r_batch;
             r_earlier.first_offset := r_batch.committed + 1;
             LOOP
                 r_earlier.head_offset := least(r_batch.last_offset, v_stop) - 1;
-                r_batch.last_offset := queen._latest_offset(r_earlier, NULL, r_pop.consumer_group);
+                r_batch.last_offset := queen._latest_offset(r_earlier, p_visible => NULL, p_group => r_pop.consumer_group);
                 r_batch.first_offset := r_batch.last_offset;
                 IF r_batch.last_offset IS NULL THEN
                     RETURN NULL;

@@ -28,7 +28,7 @@ BEGIN
             IF queen._rolled_back(r_last.previous_locker) THEN
                 v_rolled_back := r_last.partition_id; -- the lock has replaced the trace, so the scans will not find it
             ELSIF r_last.cursor_tid IS NOT NULL AND r_pop.unordered THEN
-                slices := nullif(queen._claim_unordered(r_pop, r_last.partition_id, NULL), '{}');
+                slices := nullif(queen._claim_unordered(r_pop, r_last.partition_id, p_listed_at => NULL), '{}');
             ELSIF r_last.cursor_tid IS NOT NULL AND NOT queen._may_be_canceled(r_pop.queue_id, r_last.partition_id, r_last.committed) THEN
                 slices := queen._lease_one(r_pop, r_last);
             END IF;

@@ -119,7 +119,7 @@ BEGIN
     ORDER BY m.marked_at DESC
     LIMIT 1;
     IF pg_current_xact_id_if_assigned() IS NULL THEN
-        PERFORM queen._mark_clock(true);
+        PERFORM queen._mark_clock(p_by_search => true);
     END IF;
     RETURN v_mark;
 END $$;

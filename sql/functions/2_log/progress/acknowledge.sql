@@ -65,7 +65,7 @@ BEGIN
             r.last_error_offset := r_decision.stop_offset; -- see _last_tried
         END IF;
         PERFORM queen._record_retries(ARRAY[queen._postponement(queen._run_outcome(r_cursor, r.committed + 1,
-            r_decision.stop_offset, NULL), r.retry_at)])
+            r_decision.stop_offset, p_state => NULL), r.retry_at)])
         WHERE queen._deliveries(r_cursor, r.committed + 1) <= 1;
     END IF;
 

@@ -52,7 +52,8 @@ BEGIN
     IF v_tenant IS NOT NULL THEN
         -- The row outlasts the default retention of its job, so that a lost result is reported for as long.
         PERFORM queen._kv_put(v_tenant, 'regent.jobs', queen._awaited_key(p_partition_id, j.at, p_group),
-            d.delivery || queen._reservation(p_lease_id, d.expires_at, v_now), v_now + interval '168 hours', NULL, v_now)
+            d.delivery || queen._reservation(p_lease_id, d.expires_at, v_now), v_now + interval '168 hours', p_expect => NULL,
+                p_now => v_now)
         FROM generate_series(v_first, v_last) j (at), queen._live_delivery(p_partition_id, p_group, j.at, p_lease_id, v_now) d
         WHERE (
             SELECT k.updated_at >= v_leased_at FROM queen.kv k

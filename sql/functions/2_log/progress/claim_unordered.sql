@@ -83,7 +83,7 @@ BEGIN
             RETURN NULL;
         ELSIF v_last > v_first THEN
             -- Segments of up to 1 MiB cannot reach the size limit of _deliver.
-            IF r_segment.bytes > 1048576 OR queen._is_damaged(v_payloads, NULL, v_hi - v_lo + 1) THEN
+            IF r_segment.bytes > 1048576 OR queen._is_damaged(v_payloads, p_offsets => NULL, p_span => v_hi - v_lo + 1) THEN
                 RETURN NULL;
             END IF;
         END IF;

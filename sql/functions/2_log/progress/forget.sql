@@ -24,7 +24,7 @@ BEGIN
         d.last_error, d.worker_name, d.started_at, d.finished_at
     FROM deleted d WHERE d.first_offset <= d.position
     ON CONFLICT DO NOTHING;
-    PERFORM queen._delete_outputs(p_ids, ARRAY(SELECT unnest(p_positions) + 1), NULL, p_group, p_max => NULL)
+    PERFORM queen._delete_outputs(p_ids, ARRAY(SELECT unnest(p_positions) + 1), p_below => NULL, p_group => p_group, p_max => NULL)
     WHERE (SELECT true FROM queen.kv k WHERE k.tenant_id = v_tenant AND k.namespace = 'regent.jobs' ORDER BY k.key LIMIT 1);
 END $$;
 
@@ -59,7 +59,8 @@ BEGIN
         RETURNING 1
     )
     SELECT (SELECT count(*) FROM cancellations) + (SELECT count(*) FROM outcomes) INTO v_rows;
-    RETURN v_rows + queen._forget_references(p_ids, p_from, p_below, p_max) + queen._delete_outputs(p_ids, NULL, p_below, NULL, p_max);
+    RETURN v_rows + queen._forget_references(p_ids, p_from, p_below, p_max) + queen._delete_outputs(p_ids, p_from => NULL,
+        p_below => p_below, p_group => NULL, p_max => p_max);
 END $$;
 
 /*

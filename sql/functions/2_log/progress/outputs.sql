@@ -83,7 +83,7 @@ BEGIN
         ELSE queen._progress_key(p_partition_id, p_offset, v_group) END,
         v_delivery || jsonb_build_object(CASE WHEN p_error IS NULL THEN p_kind ELSE 'error' END,
             coalesce(queen._clip_error(p_error, 1000), p_value::text)),
-        CASE WHEN NOT v_stays THEN v_now + make_interval(secs => coalesce(p_ttl_seconds, 86400)) END, NULL, v_now);
+        CASE WHEN NOT v_stays THEN v_now + make_interval(secs => coalesce(p_ttl_seconds, 86400)) END, p_expect => NULL, p_now => v_now);
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
 
@@ -126,9 +126,10 @@ BEGIN
     DELETE FROM queen.kv k WHERE k.ctid = ANY (ARRAY(
         SELECT l.ctid FROM unnest(p_ids, p_from, p_below) u (id, first, below)
         CROSS JOIN LATERAL (
-            SELECT (SELECT q.tenant_id FROM queen.queues q WHERE q.id = p.queue_id), queen._output_key(u.id, coalesce(u.first, 0), NULL),
+            SELECT (SELECT q.tenant_id FROM queen.queues q WHERE q.id = p.queue_id), queen._output_key(u.id, coalesce(u.first, 0),
+                p_group => NULL),
                 CASE WHEN coalesce(u.first, u.below) IS NULL THEN concat('output/', u.id, '0')
-                    ELSE queen._output_key(u.id, coalesce(u.below, 9223372036854775807), NULL) END
+                    ELSE queen._output_key(u.id, coalesce(u.below, 9223372036854775807), p_group => NULL) END
             FROM queen.log_partitions p WHERE p.id = u.id
             OFFSET 0
         ) b (tenant_id, low, high)

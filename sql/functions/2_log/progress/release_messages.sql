@@ -66,7 +66,7 @@ BEGIN
     SELECT array_agg(d.item) AS items, array_agg(d.ends AND d.keeps) AS dead_lettered,
         array_agg(queen._message_outcome(d.message, 'dead_letter', nullif(d.error, ''))) FILTER (WHERE d.ends) AS outcomes,
         array_agg(queen._message_outcome(d.message, 'retrying')) FILTER (WHERE d.of_task AND d.fails AND NOT d.ends) AS retries,
-        array_agg(queen._postponement(queen._message_outcome(d.message, NULL), d.due_at))
+        array_agg(queen._postponement(queen._message_outcome(d.message, p_state => NULL), d.due_at))
             FILTER (WHERE d.status = 'unstarted' AND d.retry_after_ms >= 0 AND (d.message).attempts = 1) AS postponements,
         array_agg(d.item) FILTER (WHERE d.ends AND d.keeps) AS kept_items,
             array_agg((d.message).failures) FILTER (WHERE d.ends AND d.keeps) AS failures,

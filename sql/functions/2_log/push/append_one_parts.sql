@@ -51,7 +51,8 @@ BEGIN
     IF p_skip_locked THEN
         BEGIN
             v_timeout := queen._limit_lock_wait('1ms');
-            v_inserted := queen._insert_one_id(p_id, p_hash, p_scope, p_queue_id, p_partition_id, p_offset, p_stamp, false);
+            v_inserted := queen._insert_one_id(p_id, p_hash, p_scope, p_queue_id, p_partition_id, p_offset, p_stamp,
+                p_skip_locked => false);
             v_timeout := set_config('lock_timeout', v_timeout, true);
             RETURN v_inserted;
         EXCEPTION WHEN lock_not_available THEN

@@ -157,7 +157,7 @@ BEGIN
         -- An insert cannot skip a row that another transaction is inserting, so it gets the shortest limit there is.
         BEGIN
             v_timeout := queen._limit_lock_wait('1ms');
-            v_result := queen._claim_ids(p_ids, false);
+            v_result := queen._claim_ids(p_ids, p_skip_locked => false);
             v_timeout := set_config('lock_timeout', v_timeout, true);
             RETURN v_result;
         EXCEPTION WHEN lock_not_available THEN

@@ -33,7 +33,7 @@ BEGIN
     IF current_setting('transaction_isolation') = 'read committed' THEN
         IF r_spread.origins IS NULL THEN
             RETURN queen._push_groups(p_queues, p_partitions, p_counts, p_payloads, p_ids, p_keys, p_nonces,
-                p_skip_locked, p_tenant_id, p_trace_ids, p_producer_subs, p_sealed, NULL, p_headers);
+                p_skip_locked, p_tenant_id, p_trace_ids, p_producer_subs, p_sealed, p_message_ids => NULL, p_headers => p_headers);
         END IF;
         RETURN queen._push_spread(r_spread, p_payloads, p_ids, p_keys, p_skip_locked, p_tenant_id,
             p_trace_ids, p_producer_subs, p_sealed, p_headers);
@@ -41,7 +41,7 @@ BEGIN
     BEGIN
         IF r_spread.origins IS NULL THEN
             RETURN queen._push_groups(p_queues, p_partitions, p_counts, p_payloads, p_ids, p_keys, p_nonces,
-                p_skip_locked, p_tenant_id, p_trace_ids, p_producer_subs, p_sealed, NULL, p_headers);
+                p_skip_locked, p_tenant_id, p_trace_ids, p_producer_subs, p_sealed, p_message_ids => NULL, p_headers => p_headers);
         END IF;
         RETURN queen._push_spread(r_spread, p_payloads, p_ids, p_keys, p_skip_locked, p_tenant_id,
             p_trace_ids, p_producer_subs, p_sealed, p_headers);

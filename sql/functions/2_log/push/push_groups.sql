@@ -76,7 +76,8 @@ BEGIN
         -- Timers decide nothing. Nor does a restore, which records its ids in case its messages are jobs.
         IF p_message_ids IS NULL AND NOT p_of_timers AND queen._decide_logs(v_task_ids) THEN
             RETURN queen._push_groups(p_queues, p_partitions, p_counts, p_payloads, p_ids, p_keys, p_nonces, p_skip_locked,
-                p_tenant_id, p_trace_ids, p_producer_subs, p_sealed, NULL, p_headers, p_is_spread, false, p_is_chosen);
+                p_tenant_id, p_trace_ids, p_producer_subs, p_sealed, p_message_ids => NULL, p_headers => p_headers,
+                    p_is_spread => p_is_spread, p_of_timers => false, p_is_chosen => p_is_chosen);
         END IF;
     END IF;
     v_tids := queen._lock_partitions(v_groups, p_skip_locked);
@@ -94,7 +95,7 @@ BEGIN
         END IF;
     END IF;
     v_appended := queen._append(v_groups, v_tids, p_payloads, p_ids, p_keys, p_trace_ids, p_producer_subs,
-        p_message_ids, p_headers, NULL, v_own, p_skip_locked);
+        p_message_ids, p_headers, p_max_times => NULL, p_own => v_own, p_skip_locked => p_skip_locked);
     IF v_appended IS NULL THEN
         RETURN v_rows || queen._busy_id_rows(v_groups || v_later, v_own);
     END IF;
@@ -139,7 +140,7 @@ $$;
 CREATE OR REPLACE FUNCTION queen._busy_id_rows(p_groups queen._push_group[], p_own queen._own_id[]) RETURNS queen.push_row[]
 LANGUAGE plpgsql IMMUTABLE AS $$
 DECLARE
-    r_row queen.push_row := queen._unstored_row(NULL, 'busy');
+    r_row queen.push_row := queen._unstored_row(p_grp => NULL, p_status => 'busy');
     v_rows queen.push_row[];
 BEGIN
     FOR r_row.grp, r_row.code IN

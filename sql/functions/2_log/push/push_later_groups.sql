@@ -53,12 +53,12 @@ BEGIN
         END LOOP;
         CONTINUE WHEN r_pass.busy;
         -- An earlier pass may have updated the partition rows, so their locations are read again.
-        FOREACH r_row IN ARRAY queen._append(v_groups, queen._lock_partitions(v_groups, false),
+        FOREACH r_row IN ARRAY queen._append(v_groups, queen._lock_partitions(v_groups, p_skip_locked => false),
             queen._pick(p_payloads, v_items), queen._pick(p_ids, v_items), queen._pick(p_keys, v_items),
             queen._pick(p_trace_ids, v_items), queen._pick(p_producer_subs, v_items),
             CASE WHEN p_message_ids <> '{}' THEN ARRAY(SELECT p_message_ids[i + 1] FROM unnest(v_items) i)
                 ELSE p_message_ids END,
-            queen._pick(p_headers, v_items), NULL, p_own)
+            queen._pick(p_headers, v_items), p_max_times => NULL, p_own => p_own)
         LOOP
             v_rows := array_append(v_rows, r_row);
         END LOOP;

@@ -24,7 +24,8 @@ BEGIN
     INTO r_groups
     FROM (SELECT u.number, count(*)::integer AS size FROM unnest(p_numbers) u (number) GROUP BY 1 ORDER BY 1) g;
     RETURN queen._push_groups(r_groups.queues, r_groups.partitions, r_groups.counts, queen._pick(p_payloads, v_items),
-        queen._pick(p_ids, v_items), queen._pick(p_keys, v_items), NULL, false, p_tenant_id,
-        queen._pick(p_trace_ids, v_items), queen._pick(p_producer_subs, v_items), NULL, p_message_ids => '{}',
+        queen._pick(p_ids, v_items), queen._pick(p_keys, v_items), p_nonces => NULL, p_skip_locked => false, p_tenant_id => p_tenant_id,
+        p_trace_ids => queen._pick(p_trace_ids, v_items), p_producer_subs => queen._pick(p_producer_subs, v_items), p_sealed => NULL,
+            p_message_ids => '{}',
         p_headers => queen._pick(p_headers, v_items));
 END $$;

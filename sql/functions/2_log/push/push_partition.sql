@@ -49,7 +49,7 @@ BEGIN
             IF v_number IS NULL THEN
                 RETURN queen._push_spread(
                     queen._divide_groups(ARRAY[r_queue], ARRAY[p_queue], ARRAY[p_partition],
-                        ARRAY[cardinality(p_payloads)], p_ids, p_keys, ARRAY[p_nonce], p_headers, true),
+                        ARRAY[cardinality(p_payloads)], p_ids, p_keys, ARRAY[p_nonce], p_headers, p_alone => true),
                     p_payloads, p_ids, p_keys, p_skip_locked, p_tenant_id, p_trace_ids, p_producer_subs, ARRAY[p_sealed],
                     p_headers);
             END IF;
@@ -79,7 +79,7 @@ BEGIN
     v_rows := queen._append(
         ARRAY[ROW(0, r_locked.id, 1, cardinality(p_payloads), v_window, false,
             p_nonce + coalesce(v_number, 0), NULL)::queen._push_group],
-        ARRAY[r_locked.ctid], p_payloads, p_ids, p_keys, p_trace_ids, p_producer_subs, NULL, p_headers);
+        ARRAY[r_locked.ctid], p_payloads, p_ids, p_keys, p_trace_ids, p_producer_subs, p_message_ids => NULL, p_headers => p_headers);
     IF v_number IS NOT NULL THEN -- as in _push_spread, every row has items
         FOR i IN 1..cardinality(v_rows) LOOP
             r_row := v_rows[i];

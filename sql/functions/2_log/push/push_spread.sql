@@ -36,7 +36,7 @@ BEGIN
     FOREACH r_row IN ARRAY queen._push_groups(r_spread.queues, r_spread.partitions, r_spread.counts,
         queen._pick(p_payloads, v_items), queen._pick(p_ids, v_items), queen._pick(p_keys, v_items), r_spread.nonces,
         p_skip_locked, p_tenant_id, queen._pick(p_trace_ids, v_items), queen._pick(p_producer_subs, v_items),
-        v_sealed, NULL, queen._pick(p_headers, v_items), r_spread.is_spread)
+        v_sealed, p_message_ids => NULL, p_headers => queen._pick(p_headers, v_items), p_is_spread => r_spread.is_spread)
     LOOP
         v_part := r_row.grp + 1;
         r_row.grp := r_spread.origins[v_part];
@@ -81,10 +81,11 @@ BEGIN
     IF cardinality(v_partitions) < cardinality(r_spread.partitions) THEN
         PERFORM queen._provision(v_queues, v_partitions, p_tenant_id)
         WHERE array_position(queen._partition_ids(v_queues, v_partitions, p_tenant_id), NULL) IS NOT NULL;
-        PERFORM queen._lock_partitions(queen._resolve_groups(v_queues, v_partitions, p_tenant_id), false);
+        PERFORM queen._lock_partitions(queen._resolve_groups(v_queues, v_partitions, p_tenant_id), p_skip_locked => false);
         v_own := queen._own_ids(queen._resolve_groups(r_spread.queues, r_spread.partitions, p_tenant_id, r_spread.counts),
-            r_spread.partitions, r_spread.is_spread, queen._pick(p_ids, r_spread.items), queen._pick(p_keys, r_spread.items), true);
-        PERFORM queen._claim_ids(v_own, false) WHERE v_own IS NOT NULL;
+            r_spread.partitions, r_spread.is_spread, queen._pick(p_ids, r_spread.items), queen._pick(p_keys, r_spread.items),
+                p_deduplicates => true);
+        PERFORM queen._claim_ids(v_own, p_skip_locked => false) WHERE v_own IS NOT NULL;
     END IF;
 END $$;
 

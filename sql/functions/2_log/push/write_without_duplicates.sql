@@ -48,8 +48,8 @@ BEGIN
     END LOOP;
 
     FOREACH r_row IN ARRAY queen._write_segments(v_groups, queen._pick(p_payloads, v_kept), queen._pick(p_ids, v_kept),
-        queen._pick(p_keys, v_kept), queen._pick(p_trace_ids, v_kept), queen._pick(p_producer_subs, v_kept), NULL,
-        queen._pick(p_headers, v_kept))
+        queen._pick(p_keys, v_kept), queen._pick(p_trace_ids, v_kept), queen._pick(p_producer_subs, v_kept), p_message_ids => NULL,
+        p_headers => queen._pick(p_headers, v_kept))
     LOOP
         IF v_starts[r_row.grp] IS NOT NULL THEN
             r_row.items := ARRAY(

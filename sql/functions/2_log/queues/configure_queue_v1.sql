@@ -83,7 +83,7 @@ DECLARE
     v_is_new boolean := false;
 BEGIN
     -- Groups are locked before queues. The later call registers any that a concurrent change has added.
-    PERFORM queen._register_label_groups(n, false)
+    PERFORM queen._register_label_groups(n, p_is_new => false)
     FROM queen.queues q, jsonb_populate_record(q, p_columns) n
     WHERE q.tenant_id = p_tenant_id AND q.name = p_queue COLLATE "C" AND q.deleted_at IS NULL
       AND (coalesce(n.namespace, ''), coalesce(n.task, '')) <> (q.namespace, q.task);
@@ -100,7 +100,7 @@ BEGIN
         RETURNING * INTO r_queue;
         IF FOUND THEN
             v_is_new := true;
-            v_columns := queen._parse_options(NULL, true) || v_columns;
+            v_columns := queen._parse_options(p_options => NULL, p_fill => true) || v_columns;
             r_queue.encryption_enabled := queen._keep_encryption(r_queue);
             IF r_queue.encryption_enabled AND p_options -> 'encryptionEnabled' IS DISTINCT FROM 'false' THEN
                 v_columns := v_columns || '{"encryption_enabled": true}';

@@ -65,7 +65,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     IF (SELECT t.encryption_enabled FROM queen.queues t
         WHERE t.tenant_id = r_queue.tenant_id AND t.name = queen._task_of_hook(r_queue.name) AND t.deleted_at IS NULL FOR SHARE) THEN
-        PERFORM queen._set_hook_encryption(r_queue.tenant_id, r_queue.name, true);
+        PERFORM queen._set_hook_encryption(r_queue.tenant_id, r_queue.name, p_enabled => true);
     END IF;
 END $$;
 

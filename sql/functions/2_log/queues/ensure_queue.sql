@@ -54,7 +54,7 @@ BEGIN
     RETURNING * INTO r_queue;
     IF FOUND THEN
         r_queue.encryption_enabled := queen._keep_encryption(r_queue);
-        PERFORM queen._register_label_groups(r_queue, true);
+        PERFORM queen._register_label_groups(r_queue, p_is_new => true);
     END IF;
     RETURN r_queue;
 END $$;

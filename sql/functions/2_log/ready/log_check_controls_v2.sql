@@ -19,7 +19,7 @@ AS $$
 DECLARE
     c_soon CONSTANT double precision := 0.05;
     v_queue_id uuid := (SELECT q.id FROM queen._named_queue(queen._tenant(p_tenant_id), p_queue) q);
-    v_seconds double precision := queen._seconds_until_allowed(v_queue_id, p_consumer_group, p_leases, true);
+    v_seconds double precision := queen._seconds_until_allowed(v_queue_id, p_consumer_group, p_leases, p_lock => true);
     v_now timestamptz := clock_timestamp();
 BEGIN
     IF v_seconds IS NOT NULL THEN

@@ -36,8 +36,8 @@ BEGIN
                 WHERE m.tenant_id = q.tenant_id AND m.consumer_group = w.consumer_group AND m.queue_id = q.id
                   AND m.partition_name = '' AND m.namespace = '' AND m.task = '')
             THEN 0 ELSE queen._seconds_until_ready(q.id,
-                q.has_controls OR queen._may_have_kafka_members(q.kafka_group_hashes, w.consumer_group), NULL,
-                w.consumer_group) END)
+                q.has_controls OR queen._may_have_kafka_members(q.kafka_group_hashes, w.consumer_group), p_partition => NULL,
+                p_group => w.consumer_group) END)
         FROM queen._labelled(queen._tenant(w.tenant), w.namespace, w.task) q
     ) END, 'infinity')
     FROM unnest(p_queues, p_partitions, p_namespaces, p_tasks, p_consumer_groups, p_tenant_ids)

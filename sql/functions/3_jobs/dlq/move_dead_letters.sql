@@ -44,7 +44,7 @@ BEGIN
             CASE WHEN r_queue.encryption_enabled THEN p_sealed_payload END);
     END LOOP;
     PERFORM queen._assign_keys(r_queue.tenant_id, r_queue.name, array_agg(u.unique_key),
-        array_agg(queen._encode_reference(r_queue.name, u.partition, 'dlq:' || u.dlq_id, u."offset", NULL)))
+        array_agg(queen._encode_reference(r_queue.name, u.partition, 'dlq:' || u.dlq_id, u."offset", p_deliver_at => NULL)))
     FROM unnest(v_pushed) u WHERE u.result = 'moved' AND u.unique_key IS NOT NULL;
     PERFORM queen._record_redrives(array_agg(u.dlq_id), array_agg(u.partition_id), array_agg(u."offset"))
     FROM unnest(v_pushed) u WHERE u.result = 'moved';

@@ -111,7 +111,7 @@ BEGIN
         FROM unnest(v_ids, v_destinations, v_queue_ids) WITH ORDINALITY u (id, destination, queue_id, ord) GROUP BY u.queue_id
     LOOP
         CONTINUE WHEN (r.queue).id IS NULL OR (r.queue).deleted_at IS NOT NULL;
-        RETURN QUERY SELECT * FROM queen._move_dead_letters(r.queue, r.ids, r.destinations, p_only_group, NULL);
+        RETURN QUERY SELECT * FROM queen._move_dead_letters(r.queue, r.ids, r.destinations, p_only_group, p_sealed_payload => NULL);
         v_moved := v_moved || r.ids;
     END LOOP;
     RETURN QUERY

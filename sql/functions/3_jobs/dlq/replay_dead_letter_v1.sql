@@ -32,7 +32,7 @@ DECLARE
 BEGIN
     PERFORM queen._require_read_committed();
     PERFORM queen._require_push_unpaused();
-    IF p_sealed_payload IS NOT NULL AND queen._replay_error(p_sealed_payload, true) IS NOT NULL THEN
+    IF p_sealed_payload IS NOT NULL AND queen._replay_error(p_sealed_payload, p_encrypted => true) IS NOT NULL THEN
         PERFORM queen._raise('QN400', 'p_sealed_payload must be an envelope', 'p_sealed_payload');
     END IF;
     SELECT d.* INTO r_from FROM queen._dead_letter(v_tenant, p_id) d;

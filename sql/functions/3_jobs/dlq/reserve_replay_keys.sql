@@ -94,10 +94,10 @@ BEGIN
                 WHERE o.partition_id = y.partition_id AND o.consumer_group = v_group AND o."offset" = y."offset")
             OFFSET 0) d
         CROSS JOIN LATERAL (
-            SELECT queen._encode_reference(r_queue.name, d.partition, u.transaction_id, d."offset", NULL)
+            SELECT queen._encode_reference(r_queue.name, d.partition, u.transaction_id, d."offset", p_deliver_at => NULL)
             UNION ALL
             -- The reference of a delayed job has the time and partition of its timer.
-            SELECT queen._encode_reference(r_queue.name, n.name, u.transaction_id, NULL, t.deliver_at)
+            SELECT queen._encode_reference(r_queue.name, n.name, u.transaction_id, p_offset => NULL, p_deliver_at => t.deliver_at)
             FROM queen.log_timer_outcomes t, unnest(ARRAY[d.partition, 'Default']) n (name)
             WHERE t.partition_id = d.partition_id AND t."offset" = d."offset"
               AND t.job_hash = queen._job_hash(r_queue.tenant_id, r_queue.name, n.name, u.transaction_id)) x (reference)

@@ -18,7 +18,7 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._feed_pop(r_source queen.queues, p_batch integer) RETURNS queen._pop_request
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r_pop queen._pop_request := queen._new_pop(NULL, queen._feed_group(r_source.feed_queue), p_batch,
+    r_pop queen._pop_request := queen._new_pop(p_tenant_id => NULL, p_group => queen._feed_group(r_source.feed_queue), p_batch => p_batch,
         p_max_partitions => 0, p_auto_ack => true, p_subscription_mode => 'all');
 BEGIN
     r_pop.tenant_id := r_source.tenant_id;
@@ -75,7 +75,7 @@ BEGIN
         PERFORM queen._raise('QN400', format('feedQueue %s %s', to_json(r_queue.feed_queue), v_problem), v_option);
     ELSIF v_option = 'feedQueue' THEN
         PERFORM pg_advisory_xact_lock(queen._feed_lock(r_queue.id));
-        PERFORM queen._register_group(queen._feed_pop(r_queue, 1), false) WHERE r_queue.feed_queue <> '';
+        PERFORM queen._register_group(queen._feed_pop(r_queue, 1), p_conflation => false) WHERE r_queue.feed_queue <> '';
     END IF;
 END $$;
 

@@ -35,7 +35,7 @@ BEGIN
         IF queen._is_paused('maintenance_mode') OR queen._is_paused('pop_maintenance_mode') THEN
             PERFORM queen._touch_group(r_pop.queue_id, r_pop.consumer_group);
         ELSE
-            v_slices := queen._pop(r_pop, NULL);
+            v_slices := queen._pop(r_pop, p_ids => NULL);
         END IF;
     END IF;
     IF cardinality(v_slices) > 0 THEN
@@ -67,7 +67,8 @@ BEGIN
                    unnest(s.payloads) AS payload, unnest(s.keys) AS key, unnest(s.trace_ids) AS trace_id,
                    unnest(s.producer_subs) AS producer_sub, unnest(s.headers) AS headers
             FROM (
-                SELECT u.*, queen._key_number(u.partition, NULL, p_partitions) AS number FROM unnest(p_slices) u
+                SELECT u.*, queen._key_number(u.partition, p_headers => NULL,
+                    p_partitions => p_partitions) AS number FROM unnest(p_slices) u
                 OFFSET 0 -- hashes once per slice
             ) s
         ) m);

@@ -69,7 +69,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     PERFORM queen._check_members(p_definition, 'definition', '',
         '{conflation,jobs,ordered,retryBackoffMaxMs,retryBackoffMs,retryLimit,schedules}'::text[] || queen._definition_limits(), '{}');
-    PERFORM queen._parse_options(p_definition - queen._definition_limits() - '{conflation,jobs,schedules}'::text[], false),
+    PERFORM queen._parse_options(p_definition - queen._definition_limits() - '{conflation,jobs,schedules}'::text[], p_fill => false),
         queen._check_job_rules(nullif(p_definition -> 'jobs', 'null')),
         queen._check_task_schedules(nullif(p_definition -> 'schedules', 'null'));
     IF jsonb_typeof(p_definition -> 'conflation') NOT IN ('boolean', 'null') THEN
@@ -98,7 +98,8 @@ DECLARE
     v_result jsonb;
 BEGIN
     IF v_options <> '{}' THEN
-        v_result := queen._configure_queue(r_queue.name, r_queue.tenant_id, queen._parse_options(v_options, false), NULL);
+        v_result := queen._configure_queue(r_queue.name, r_queue.tenant_id, queen._parse_options(v_options, p_fill => false),
+            p_options => NULL);
     END IF;
     IF v_limits <> '{}' THEN
         PERFORM queen._change_controls(r_queue.id, p_group, v_limits);
@@ -148,7 +149,7 @@ BEGIN
     WHERE d.tenant_id = r_queue.tenant_id AND d.queue = r_queue.name AND d.queue_id <> r_queue.id;
     UPDATE queen.queue_definitions d SET expires_at = r_queue.deleted_at + queen._return_period(), ended_schedules = NULL
     WHERE d.tenant_id = r_queue.tenant_id AND d.queue = r_queue.name;
-    PERFORM queen._apply_task_schedules(r_queue, NULL) WHERE r_queue.records_completions;
+    PERFORM queen._apply_task_schedules(r_queue, p_schedules => NULL) WHERE r_queue.records_completions;
 END $$;
 
 /*

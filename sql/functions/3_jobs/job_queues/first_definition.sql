@@ -134,5 +134,5 @@ BEGIN
         SELECT jsonb_object_agg(m.key, m.value)
         FROM queen.queue_definitions d, jsonb_each(queen._task_defaults(r_queue, d.created_queue) || d.definition) m
         WHERE d.tenant_id = r_queue.tenant_id AND d.queue = r_queue.name AND d.queue_id = r_queue.id
-          AND m.key = ANY (v_reset) AND (d.created_queue OR m.key <> 'ordered')), false);
+          AND m.key = ANY (v_reset) AND (d.created_queue OR m.key <> 'ordered')), p_fill => false);
 END $$;

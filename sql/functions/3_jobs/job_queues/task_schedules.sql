@@ -122,7 +122,7 @@ BEGIN
         r := queen._task_schedule(v_member);
         r.tenant_id := r_queue.tenant_id;
         r.queue := r_queue.name;
-        PERFORM queen._store_schedule(r, NULL);
+        PERFORM queen._store_schedule(r, p_paused => NULL);
         UPDATE queen.schedules s SET definition = v_member, declared_at = NULL
         WHERE s.tenant_id = r.tenant_id AND s.queue = r.queue AND s.name = r.name AND s.definition IS DISTINCT FROM v_member;
     END LOOP;

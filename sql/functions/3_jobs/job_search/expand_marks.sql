@@ -58,7 +58,7 @@ BEGIN
     IF r_window.low IS NULL THEN
         RETURN r;
     END IF;
-    r_found := queen._window_jobs(f, v_states, h, c, m.consumer_group, r_window.low, r_window.high, -1, false);
+    r_found := queen._window_jobs(f, v_states, h, c, m.consumer_group, r_window.low, r_window.high, -1, p_late => false);
     v_next := coalesce(r_found.next_offset, upper(r_window.rest) - 1);
     m.partition_id := h.id;
     r.marks := ARRAY(
@@ -121,7 +121,8 @@ BEGIN
         CONTINUE WHEN EXISTS (
             SELECT FROM queen.log_dlq x WHERE x.partition_id = d.partition_id AND x."offset" = d.at AND x.consumer_group = m.consumer_group
               AND ((x.failed_at, x.id) > (d.failed_at, d.id)) IS TRUE);
-        IF NOT isempty((queen._window_jobs(f, '{dead_letter}', d.head, NULL, m.consumer_group, d.at, d.at, -1, false)).offsets[1]) THEN
+        IF NOT isempty((queen._window_jobs(f, '{dead_letter}', d.head, c => NULL, p_group => m.consumer_group, p_low => d.at,
+            p_high => d.at, p_step => -1, p_late => false)).offsets[1]) THEN
             m.partition_id := d.partition_id;
             r.marks := r.marks || queen._mark(m, 'job', d.failed_at, d.id, d.at, 'dead_letter');
         END IF;

@@ -18,7 +18,8 @@ BEGIN
         PERFORM queen._raise('QN400', 'transactionId must not be empty', 'transactionId');
     END IF;
     LOOP
-        v_page := queen.log_find_jobs_v1(jsonb_build_object('queue', p_queue), p_transaction_id, NULL, v_page ->> 'next', p_tenant_id);
+        v_page := queen.log_find_jobs_v1(jsonb_build_object('queue', p_queue), p_transaction_id, p_keys => NULL,
+            p_after => v_page ->> 'next', p_tenant_id => p_tenant_id);
         v_jobs := array_append(v_jobs, v_page #> '{jobs,0}');
         EXIT WHEN v_page ->> 'next' IS NULL;
     END LOOP;

@@ -87,7 +87,8 @@ BEGIN
     END IF;
     -- Without a subquery, this expression is prepared once for a whole page.
     RETURN NEXT json_build_object(
-        'reference', queen._encode_reference(p_queue, r_part.name, r.transaction_id, p_offset, NULL), 'state', queen._job_word(r.state),
+        'reference', queen._encode_reference(p_queue, r_part.name, r.transaction_id, p_offset,
+            p_deliver_at => NULL), 'state', queen._job_word(r.state),
         'queue', p_queue, 'partition', r_part.name, 'partitionId', r_part.id,
         'transactionId', queen._job_id(r.transaction_id, r_part.id, p_group, r.state, p_offset),
         'postponed', v_is_postponed,

@@ -67,13 +67,14 @@ BEGIN
             v_is_partial := v_is_partial OR r.n = c_partitions;
             CONTINUE WHEN r.may_have_it IS NOT TRUE OR (r.part).id = ANY (v_done);
             v_at := CASE
-                WHEN v_way = 1 THEN coalesce(queen._find_hashed((r.part).id, (r.part).log_start, p_transaction_id), queen._find_failed((r.part).id, p_transaction_id, NULL, '(,)'))
-                WHEN v_way = 3 THEN queen._scan_for_id(r.part, p_transaction_id, NULL, '(,)', (r.part).txns_start, 5000)
+                WHEN v_way = 1 THEN coalesce(queen._find_hashed((r.part).id, (r.part).log_start, p_transaction_id), queen._find_failed((r.part).id, p_transaction_id, p_offset => NULL, p_stored => '(,)'))
+                WHEN v_way = 3 THEN queen._scan_for_id(r.part, p_transaction_id, p_from => NULL, p_stored => '(,)',
+                    p_below => (r.part).txns_start, p_segments => 5000)
                 ELSE queen._scan_for_id(r.part, p_transaction_id, v_time, '(,)', (r.part).txns_start, 100) END;
             v_is_partial := v_is_partial OR v_way = 3 AND v_at IS NULL AND (r.part).txns_start - (r.part).log_start > 5000;
             CONTINUE WHEN v_at IS NULL;
             v_done := v_done || (r.part).id;
-            v_found := v_found || queen._encode_reference(r.queue, (r.part).name, p_transaction_id, nullif(v_at, -1), NULL);
+            v_found := v_found || queen._encode_reference(r.queue, (r.part).name, p_transaction_id, nullif(v_at, -1), p_deliver_at => NULL);
         END LOOP;
         EXIT WHEN v_time IS NOT NULL AND v_found <> '{}';
     END LOOP;

@@ -10,7 +10,7 @@ BEGIN
     IF coalesce(p_transaction_id, '') = '' THEN
         PERFORM queen._raise('QN400', 'transactionId must not be empty', 'transactionId');
     END IF;
-    r := queen._search_partitions(queen._tenant(p_tenant_id), p_queue, p_transaction_id, NULL, p_after);
+    r := queen._search_partitions(queen._tenant(p_tenant_id), p_queue, p_transaction_id, p_keys => NULL, p_after => p_after);
     RETURN json_build_object('references', r.refs, 'partial', r.next IS NOT NULL, 'next', r.next);
 END $$;
 COMMENT ON FUNCTION queen.locate_jobs_v2(text, text, text, uuid) IS
@@ -65,7 +65,7 @@ BEGIN
             END IF;
             v_budget := v_budget - greatest(r.offsets, 10);
             IF r.at IS NOT NULL THEN
-                refs := refs || queen._encode_reference(q.name, r.name, r.id, nullif(r.at, -1), NULL);
+                refs := refs || queen._encode_reference(q.name, r.name, r.id, nullif(r.at, -1), p_deliver_at => NULL);
             END IF;
         END LOOP;
     END LOOP;
@@ -95,7 +95,8 @@ LANGUAGE sql STABLE AS $$
     -- After a redrive by another group, no job of the task leads to the new message.
     SELECT r."offset", m.id FROM queen.log_redrives r, queen._id_at(p_partition_id, p_log_start, r."offset") m (id)
     WHERE p_failures AND p_id IS NOT NULL AND r.partition_id = p_partition_id
-      AND queen._original_id(m.id, queen._job_headers(p_partition_id, NULL, NULL, r."offset")) = p_id COLLATE "C"
+      AND queen._original_id(m.id, queen._job_headers(p_partition_id, p_group => NULL, p_state => NULL,
+          p_offset => r."offset")) = p_id COLLATE "C"
     UNION ALL
     SELECT r.origin_offset, p_id FROM queen.log_redrives r
     WHERE p_failures AND p_id IS NOT NULL AND r.origin_partition_id = p_partition_id AND r.origin_hash = hashtextextended(p_id COLLATE "C", 0)

@@ -31,14 +31,14 @@ BEGIN
     INTO v_counts, v_next
     FROM (
         SELECT s.state, sum(s.jobs) AS jobs, sum(queen._count_postponed(f, s)) AS postponed,
-            min(queen._job_cursor('counts', s, NULL)) FILTER (WHERE s.state IS NULL) AS next
+            min(queen._job_cursor('counts', s, p_before => NULL)) FILTER (WHERE s.state IS NULL) AS next
         FROM queen._select_jobs(f, r_from) s GROUP BY s.state) g;
     IF v_totaled IS NOT NULL AND v_next IS NULL THEN
-        v_totals := queen.count_jobs_v1(f.queue, NULL, p_tenant_id, 10000);
+        v_totals := queen.count_jobs_v1(f.queue, p_group => NULL, p_tenant_id => p_tenant_id, p_max_partitions => 10000);
         IF v_totals -> 'partial' IS NULL THEN
             v_counts := v_counts || (SELECT jsonb_object_agg(s, v_totals -> s) FROM unnest(v_totaled) s);
         ELSE
-            v_next := queen._job_cursor('counts', queen._job_position(3, '', NULL), NULL);
+            v_next := queen._job_cursor('counts', queen._job_position(3, '', p_group => NULL), p_before => NULL);
         END IF;
     END IF;
     RETURN json_build_object('counts', v_counts, 'next', v_next);

@@ -126,7 +126,7 @@ BEGIN
         FROM unnest(v_runs) u, queen._found_jobs(f, u.queue, u.consumer_group, u.partition_id, u.name, u.state, u.offsets) j
         ORDER BY u.phase, u.queue COLLATE "C", u.consumer_group COLLATE "C", queen._sorted_name(u.name, j.job ->> 'partition') COLLATE "C", j.at);
     IF v_runs[cardinality(v_runs)].state IS NULL THEN
-        next := queen._job_cursor('job export', v_runs[cardinality(v_runs)], NULL);
+        next := queen._job_cursor('job export', v_runs[cardinality(v_runs)], p_before => NULL);
     END IF;
 END $$;
 

@@ -52,7 +52,7 @@ BEGIN
             SELECT DISTINCT s.consumer_group, s.partition_id, coalesce(s."offset", queen._id_position(s.transaction_id), 0) AS at, s.state,
                 CASE WHEN s.state = 'scheduled'
                     THEN ((queen._find_job(f.tenant_id, queen._parse_reference(u.reference))).timer).timer_key END AS timer_key
-            FROM unnest(p_references) u (reference), queen._job_status(f.tenant_id, u.reference, NULL) s
+            FROM unnest(p_references) u (reference), queen._job_status(f.tenant_id, u.reference, p_group => NULL) s
             WHERE s.queue = f.queue AND s.state <> 'unknown' AND (s.state = 'scheduled' OR s."offset" >= 0 OR s.partition_id IS NULL)
         ) r, queen._found_jobs(f, f.queue, r.consumer_group, r.partition_id, r.timer_key, r.state,
             int8multirange(queen._just(r.at))) j

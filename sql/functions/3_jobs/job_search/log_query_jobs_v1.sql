@@ -14,7 +14,7 @@ DECLARE
     f queen._job_filter;
     v_page json;
 BEGIN
-    PERFORM queen._parse_page('newest', '{newest}', p_limit, NULL);
+    PERFORM queen._parse_page('newest', '{newest}', p_limit, p_after => NULL);
     f := queen._parse_query(p_tenant_id, p_filter);
     v_page := queen._newest_jobs(f, least(p_limit, 200), p_after);
     RETURN json_build_object('next', v_page -> 'next',
@@ -47,7 +47,7 @@ BEGIN
     IF v_partition_id IS NOT NULL AND (j ->> 'state' IN ('dead_letter', 'unknown') OR j ->> 'replacedBy' IS NOT NULL
         OR queen._job_value(p_tenant_id, VARIADIC queen._output_keys(v_partition_id, v_offset, v_group)
             || queen._progress_key(v_partition_id, v_offset, v_group)) IS NOT NULL) THEN
-        SELECT * INTO r FROM queen._message_jobs(v_partition_id, v_offset, NULL, v_group, clock_timestamp());
+        SELECT * INTO r FROM queen._message_jobs(v_partition_id, v_offset, p_id => NULL, p_group => v_group, p_now => clock_timestamp());
     END IF;
     RETURN json_build_object('task', j -> CASE WHEN queen._is_hook(j ->> 'queue') THEN 'queue' ELSE 'task' END, 'queue', j -> 'queue',
         'reference', j -> 'reference', 'id', queen._original_id(j ->> 'transactionId', j ->> 'headers'),

@@ -18,7 +18,7 @@ DECLARE
         '{scheduled,pending,running,retrying,dead_letter,canceled,completed}');
     v_runs queen._job_run[];
 BEGIN
-    PERFORM queen._parse_page('jobs', '{jobs}', p_limit, NULL);
+    PERFORM queen._parse_page('jobs', '{jobs}', p_limit, p_after => NULL);
     f.reads_payloads := true;
     v_runs := queen._listed_runs(f, (queen._parse_job_cursor('jobs', p_after)).start, p_limit);
     RETURN json_build_object(
@@ -28,7 +28,8 @@ BEGIN
             ORDER BY u.phase, u.queue COLLATE "C", u.consumer_group COLLATE "C", queen._sorted_name(u.name, j.job ->> 'partition') COLLATE "C",
                 CASE WHEN u.phase = 3 THEN -j.at ELSE j.at END),
         'notes', queen._filter_notes(f, v_runs[1].state IS NOT NULL),
-        'next', CASE WHEN v_runs[cardinality(v_runs)].state IS NULL THEN queen._job_cursor('jobs', v_runs[cardinality(v_runs)], NULL) END);
+        'next', CASE WHEN v_runs[cardinality(v_runs)].state IS NULL THEN queen._job_cursor('jobs', v_runs[cardinality(v_runs)],
+            p_before => NULL) END);
 END $$;
 COMMENT ON FUNCTION queen.search_jobs_v1(jsonb, integer, text, uuid) IS
 'Lists the jobs of all queues with their tasks and the beginning of their payloads. p_filter can have queue, task, state '

@@ -29,7 +29,7 @@ BEGIN
         IF r.phase IS NOT NULL AND r.state IS NULL THEN
             RETURN;
         ELSIF r.phase IS NOT NULL AND f.purpose = 'change' THEN
-            RETURN NEXT queen._job_position(2, '', NULL); -- even if there is no queue, which one of the timers may be creating
+            RETURN NEXT queen._job_position(2, '', p_group => NULL); -- even if there is no queue, which one of the timers may be creating
             RETURN;
         END IF;
     END IF;
@@ -38,7 +38,7 @@ BEGIN
             WHERE s <> 'scheduled' AND (s IN ('pending', 'running', 'retrying') OR f.purpose = 'export') = (v_phase = 2));
         CONTINUE WHEN v_states = '{}' AND (v_phase = 2 AND f.follows_timers) IS NOT TRUE;
         IF v_phase > r_from.phase THEN
-            r_from := queen._job_position(v_phase, '', NULL);
+            r_from := queen._job_position(v_phase, '', p_group => NULL);
         END IF;
         FOR r_queue IN
             SELECT * FROM queen.queues q
@@ -47,7 +47,7 @@ BEGIN
         LOOP
             EXIT WHEN r_queue.name <> f.queue;
             IF f.budget <= 0 THEN
-                RETURN NEXT queen._job_position(v_phase, r_queue.name, NULL);
+                RETURN NEXT queen._job_position(v_phase, r_queue.name, p_group => NULL);
                 RETURN;
             END IF;
             f.budget := f.budget - 25;
@@ -170,7 +170,7 @@ DECLARE
     v_matches boolean;
 BEGIN
     IF f.queue > r_from.queue COLLATE "C" THEN
-        r_from := queen._job_position(1, f.queue, NULL);
+        r_from := queen._job_position(1, f.queue, p_group => NULL);
     END IF;
     r.phase := 1;
     FOR t IN

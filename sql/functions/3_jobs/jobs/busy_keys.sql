@@ -39,7 +39,7 @@ DECLARE
 BEGIN
     -- One job for a free key needs no subtransaction.
     IF cardinality(p_jobs) = 1 AND p_jobs[1].deliver_at IS NULL THEN
-        r_out := queen._push_job(p_tenant_id, p_queue, p_jobs[1], NULL, true);
+        r_out := queen._push_job(p_tenant_id, p_queue, p_jobs[1], p_producer_sub => NULL, p_skip_locked => true);
         IF r_out.item IS NOT NULL THEN
             RETURN NEXT r_out;
             RETURN;
@@ -47,7 +47,7 @@ BEGIN
     END IF;
     BEGIN
         v_timeout := queen._limit_key_wait();
-        RETURN QUERY SELECT * FROM queen._push_jobs(p_tenant_id, p_queue, p_jobs, false, NULL);
+        RETURN QUERY SELECT * FROM queen._push_jobs(p_tenant_id, p_queue, p_jobs, p_sealed => false, p_producer_sub => NULL);
         v_timeout := set_config('lock_timeout', v_timeout, true);
     EXCEPTION WHEN lock_not_available OR deadlock_detected OR serialization_failure THEN
         RETURN QUERY SELECT * FROM queen._defer_busy_keys(p_tenant_id, p_queue, p_jobs);
@@ -73,7 +73,7 @@ DECLARE
     v_rest queen._new_job[] := '{}';
 BEGIN
     IF NOT queen._may_defer_jobs(p_tenant_id, p_queue) THEN
-        RETURN QUERY SELECT * FROM queen._push_jobs(p_tenant_id, p_queue, p_jobs, false, NULL);
+        RETURN QUERY SELECT * FROM queen._push_jobs(p_tenant_id, p_queue, p_jobs, p_sealed => false, p_producer_sub => NULL);
         RETURN;
     END IF;
     -- A loop, because each key is tried separately. The jobs of a key with an id among them wait for it anyway.
@@ -93,8 +93,9 @@ BEGIN
         FOREACH r_job IN ARRAY r.jobs LOOP
             r_job.deliver_at := v_now;
             r_job.timer_key := gen_random_uuid(); -- the usual one is too long for some keys
-            RETURN NEXT queen._schedule_job(p_tenant_id, p_queue, r_job, false, NULL, nextval('queen.log_timers_id_seq'));
+            RETURN NEXT queen._schedule_job(p_tenant_id, p_queue, r_job, p_sealed => false, p_producer_sub => NULL,
+                p_sequence => nextval('queen.log_timers_id_seq'));
         END LOOP;
     END LOOP;
-    RETURN QUERY SELECT * FROM queen._push_jobs(p_tenant_id, p_queue, v_rest, false, NULL);
+    RETURN QUERY SELECT * FROM queen._push_jobs(p_tenant_id, p_queue, v_rest, p_sealed => false, p_producer_sub => NULL);
 END $$;

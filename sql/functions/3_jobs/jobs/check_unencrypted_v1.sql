@@ -16,7 +16,7 @@ BEGIN
     IF p_kind = 'message' THEN
         v_queues := ARRAY[p_target];
     ELSIF p_kind IN ('signal', 'mailbox entry') THEN -- a redrive may have moved the job to another queue
-        v_queues := ARRAY[(queen._job_status(v_tenant, p_target, NULL)).queue, (queen._parse_reference(p_target)).queue];
+        v_queues := ARRAY[(queen._job_status(v_tenant, p_target, p_group => NULL)).queue, (queen._parse_reference(p_target)).queue];
     ELSIF p_kind IN ('output', 'step') AND p_target COLLATE "C" ~* '^([0-9a-f]{4}-?){7}[0-9a-f]{4}$' THEN
         v_partitions := ARRAY[p_target::uuid];
     ELSE

@@ -72,7 +72,7 @@ BEGIN
             FROM (SELECT * FROM stored UNION ALL SELECT queen._arrival_state(a, v_group), 1 FROM queen._arrivals(v_queue_id) a) c
             GROUP BY 1)
         SELECT json_object_agg(n.state, CASE WHEN n.state = 'partial' THEN 'true' ELSE to_json(CASE
-            WHEN n.state = 'scheduled' THEN queen.count_timers_v1(p_queue, NULL, p_tenant_id)
+            WHEN n.state = 'scheduled' THEN queen.count_timers_v1(p_queue, p_prefix => NULL, p_tenant_id => p_tenant_id)
             WHEN n.state = 'completed' AND d.is_partial IS NOT TRUE THEN coalesce(c.jobs, 0) + d.completed
             ELSE coalesce(c.jobs, 0) END) END ORDER BY n.ord)
         FROM unnest('{scheduled,pending,running,retrying,dead_letter,canceled,completed,partial}'::text[]) WITH ORDINALITY n (state, ord)

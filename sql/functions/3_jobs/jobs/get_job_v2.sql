@@ -87,5 +87,6 @@ LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_id text := (queen._parse_reference(p_reference)).transaction_id;
 BEGIN
-    RETURN CASE WHEN starts_with(v_id, 'dlq:') THEN (queen._job_status(p_tenant_id, p_reference, NULL)).transaction_id ELSE v_id END;
+    RETURN CASE WHEN starts_with(v_id, 'dlq:') THEN (queen._job_status(p_tenant_id, p_reference,
+        p_group => NULL)).transaction_id ELSE v_id END;
 END $$;

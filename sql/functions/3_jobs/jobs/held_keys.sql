@@ -179,7 +179,8 @@ BEGIN
     IF t.key_role = 'awaits' AND r_first.timer_key <> t.timer_key THEN
         RETURN 'queue';
     END IF;
-    SELECT h.reference, h.state INTO v_holder, v_state FROM queen.unique_keys k, queen._key_holder(k, false, false) h
+    SELECT h.reference, h.state INTO v_holder, v_state FROM queen.unique_keys k, queen._key_holder(k, p_skips_job => false,
+        p_skips_predecessor => false) h
     WHERE k.tenant_id = t.tenant_id AND k.queue = t.queue AND k.key = t.unique_key;
     IF t.key_role = 'awaits' THEN
         RETURN CASE WHEN v_holder IS NULL THEN 'take' ELSE 'wait' END;
@@ -204,7 +205,7 @@ BEGIN
     END IF;
     -- The caller has the reference of the repeated job, so a later cancellation of that job applies to this request too. And a
     -- request during a run is dropped at every isolation level.
-    j := queen._job_status(t.tenant_id, t.repeated_job, NULL);
+    j := queen._job_status(t.tenant_id, t.repeated_job, p_group => NULL);
     RETURN CASE WHEN t.created_at <= coalesce((
             SELECT max(x.canceled_at) FROM queen.log_cancellations x
             WHERE x.partition_id = j.partition_id AND x."offset" = j."offset" AND x.consumer_group IN ('', j.consumer_group)),
@@ -227,7 +228,7 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._may_be_starting(p_tenant_id uuid, p_reference text) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    j queen.job_row_v2 := queen._job_status(p_tenant_id, p_reference, NULL);
+    j queen.job_row_v2 := queen._job_status(p_tenant_id, p_reference, p_group => NULL);
     v_age integer := (SELECT age(c.xmax) FROM queen.log_consumers c
         WHERE c.partition_id = j.partition_id AND c.consumer_group = j.consumer_group);
     v_own bigint := pg_current_xact_id()::text;
@@ -275,8 +276,9 @@ DECLARE
     v_id tid;
 BEGIN
     PERFORM queen._assign_keys(t.tenant_id, t.queue, ARRAY[t.unique_key],
-        ARRAY[queen._encode_reference(t.queue, t.partition, t.transaction_id, NULL, t.deliver_at)], ARRAY[h.reference])
-    FROM queen.unique_keys k, queen._key_holder(k, false, false) h
+        ARRAY[queen._encode_reference(t.queue, t.partition, t.transaction_id, p_offset => NULL,
+            p_deliver_at => t.deliver_at)], ARRAY[h.reference])
+    FROM queen.unique_keys k, queen._key_holder(k, p_skips_job => false, p_skips_predecessor => false) h
     WHERE k.tenant_id = t.tenant_id AND k.queue = t.queue AND k.key = t.unique_key;
     UPDATE queen.log_timers x
     SET key_role = NULL, unique_key = NULL, repeated_job = NULL,

@@ -126,7 +126,8 @@ BEGIN
         IF r.state IN ('discarded', 'redriven', 'unknown') THEN
             r_redrive := queen._last_redrive(p_partition_id, coalesce(r.replaced_by, p_offset), p_id, v_group);
             IF r_redrive.partition_id IS NOT NULL THEN
-                RETURN QUERY SELECT * FROM queen._message_jobs(r_redrive.partition_id, r_redrive."offset", NULL, v_group, p_now);
+                RETURN QUERY SELECT * FROM queen._message_jobs(r_redrive.partition_id, r_redrive."offset", p_id => NULL,
+                    p_group => v_group, p_now => p_now);
                 CONTINUE WHEN FOUND;
             END IF;
         END IF;

@@ -58,8 +58,9 @@ BEGIN
             CROSS JOIN LATERAL (
                 SELECT * FROM queen.log_consumers x WHERE x.partition_id = h.id AND x.consumer_group = v_group OFFSET 0) c
             CROSS JOIN LATERAL (
-                SELECT queen._limited_until(h.queue_id, h.id, v_group, NULL, NULL, c.counted_leases) > v_now AS is_full,
-                       queen._limited_until(h.queue_id, h.id, v_group, c.rate_tokens, c.rate_counted_at, NULL) AS token_at,
+                SELECT queen._limited_until(h.queue_id, h.id, v_group, p_tokens => NULL, p_counted_at => NULL,
+                    p_leases => c.counted_leases) > v_now AS is_full,
+                       queen._limited_until(h.queue_id, h.id, v_group, c.rate_tokens, c.rate_counted_at, p_leases => NULL) AS token_at,
                        queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames,
                            greatest(c.committed, c.batch_end, h.log_start - 1)) AS waiting
                 WHERE c.counted_leases IS NOT NULL OR c.rate_tokens IS NOT NULL

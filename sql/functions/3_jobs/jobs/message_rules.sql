@@ -103,7 +103,7 @@ BEGIN
             v_options[i] := r_call.options;
         END IF;
     END LOOP;
-    FOREACH r_job IN ARRAY queen._parse_jobs(p_payloads, to_jsonb(v_options), NULL, cardinality(p_payloads)) LOOP
+    FOREACH r_job IN ARRAY queen._parse_jobs(p_payloads, to_jsonb(v_options), p_rules => NULL, p_max_jobs => cardinality(p_payloads)) LOOP
         r_job.id := p_ids[r_job.item];
         r_job.message_key := p_keys[r_job.item];
         v_jobs := array_append(v_jobs, r_job);
@@ -140,13 +140,13 @@ DECLARE
     r_queue queen.queues := queen._queue_of_task(p_tenant_id, p_queue);
 BEGIN
     IF r_queue.encryption_enabled THEN
-        PERFORM queen._raise('QN409', (queen._unstored_row(0, 'failed', true)).error);
+        PERFORM queen._raise('QN409', (queen._unstored_row(0, 'failed', p_encrypted => true)).error);
     END IF;
     RETURN QUERY
     SELECT j.item, CASE WHEN j.duplicate THEN 'duplicate' ELSE 'queued' END, m.message_id, j.transaction_id, m.at, m.partition
     FROM queen._store_jobs(p_tenant_id, p_queue,
         queen._jobs_of_messages(r_queue, p_rules, p_payloads, p_partitions, p_ids, p_keys, p_headers),
-        NULL, NULL, false) j
+        p_sealed => NULL, p_producer_sub => NULL, p_finds_canceling => false) j
     CROSS JOIN LATERAL queen._message_of_job(p_tenant_id, j.reference) m;
 END $$;
 
@@ -176,7 +176,8 @@ BEGIN
     END IF;
     PERFORM queen._check_timer(r);
     v_options := jsonb_build_object('deliverAt', r.deliver_at)
-        || queen._message_options(queen._queue_of_task(r.tenant_id, r.queue), v_rules, r.partition, r.headers, r.encrypted, NULL);
+        || queen._message_options(queen._queue_of_task(r.tenant_id, r.queue), v_rules, r.partition, r.headers, r.encrypted,
+            p_accepted_at => NULL);
     IF v_rules ? 'parameters' AND (p_sealed OR r.encrypted IS NOT TRUE) THEN -- else the caller has encrypted the payload itself
         SELECT c.payload, c.options INTO r.payload, v_options FROM queen._apply_parameters(v_rules, r.payload, v_options) c;
     END IF;
@@ -184,7 +185,7 @@ BEGIN
     r_job.item := 1;
     r_job.id := r.transaction_id;
     r_job.timer_key := r.timer_key;
-    SELECT * INTO r_stored FROM queen._store_jobs(r.tenant_id, r.queue, ARRAY[r_job], p_sealed, r.producer_sub, false);
+    SELECT * INTO r_stored FROM queen._store_jobs(r.tenant_id, r.queue, ARRAY[r_job], p_sealed, r.producer_sub, p_finds_canceling => false);
     r_timer := (queen._find_job(r.tenant_id, queen._parse_reference(r_stored.reference))).timer;
     IF r_timer.timer_key IS NULL THEN
         -- The reference of this timer must lead to the message that it repeats.

@@ -35,7 +35,8 @@ BEGIN
     FOR r_task IN SELECT * FROM queen._message_rules(p_tenant_id, p_queues) LOOP
         CONTINUE WHEN r_task.rules = '{}';
         IF v_ends IS NULL THEN
-            PERFORM queen._check_push(p_queues, p_partitions, p_counts, p_payloads, p_ids, p_keys, NULL, NULL, NULL, p_sealed, p_headers);
+            PERFORM queen._check_push(p_queues, p_partitions, p_counts, p_payloads, p_ids, p_keys, p_trace_ids => NULL,
+                p_producer_subs => NULL, p_nonces => NULL, p_sealed => p_sealed, p_headers => p_headers);
             v_ends := queen._running_sums(p_counts);
         END IF;
         FOREACH g IN ARRAY array_positions(p_queues, r_task.queue) LOOP
@@ -104,7 +105,7 @@ BEGIN
     IF p_skip_locked THEN
         BEGIN
             v_timeout := queen._limit_lock_wait('1ms');
-            v_rows := queen._push_ruled_group(p_tenant_id, p_grp, r_group, false);
+            v_rows := queen._push_ruled_group(p_tenant_id, p_grp, r_group, p_skip_locked => false);
             v_timeout := set_config('lock_timeout', v_timeout, true);
             RETURN v_rows;
         EXCEPTION WHEN lock_not_available THEN
@@ -117,7 +118,8 @@ BEGIN
         END;
     END IF;
     FOR r IN
-        SELECT j.*, m.* FROM queen._store_jobs(p_tenant_id, r_group.queue, v_jobs, r_group.sealed, NULL, false) j
+        SELECT j.*, m.* FROM queen._store_jobs(p_tenant_id, r_group.queue, v_jobs, r_group.sealed, p_producer_sub => NULL,
+            p_finds_canceling => false) j
         CROSS JOIN LATERAL queen._message_of_job(p_tenant_id, j.reference) m
         ORDER BY j.duplicate, m.partition_id, m.at, j.item
     LOOP

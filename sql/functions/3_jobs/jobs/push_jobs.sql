@@ -10,7 +10,7 @@ DECLARE
     r_out queen.enqueued_job;
 BEGIN
     IF cardinality(p_jobs) = 1 AND p_jobs[1].deliver_at IS NULL AND NOT p_sealed THEN
-        r_out := queen._push_job(p_tenant_id, p_queue, p_jobs[1], p_producer_sub, false);
+        r_out := queen._push_job(p_tenant_id, p_queue, p_jobs[1], p_producer_sub, p_skip_locked => false);
         IF r_out.item IS NOT NULL THEN
             RETURN NEXT r_out;
             RETURN;
@@ -40,12 +40,14 @@ BEGIN
     v_ids := r.ids;
     PERFORM queen._check_priorities(p_tenant_id, v_queues, r.partitions, r.counts, r.headers);
     v_rows := queen._push(v_queues, r.partitions, r.counts, r.payloads, queen._unless_all_null(r.ids), queen._unless_all_null(r.keys),
-        CASE WHEN r.nonces[1] IS NOT NULL THEN r.nonces END, false, p_tenant_id, queen._unless_all_null(r.trace_ids),
-        queen._unless_all_null(r.subs), array_fill(p_sealed, ARRAY[cardinality(r.counts)]), queen._unless_all_null(r.headers));
+        CASE WHEN r.nonces[1] IS NOT NULL THEN r.nonces END, p_skip_locked => false, p_tenant_id => p_tenant_id,
+            p_trace_ids => queen._unless_all_null(r.trace_ids),
+        p_producer_subs => queen._unless_all_null(r.subs), p_sealed => array_fill(p_sealed, ARRAY[cardinality(r.counts)]),
+            p_headers => queen._unless_all_null(r.headers));
     PERFORM queen._raise(u.code, u.error, 'p_sealed[0]') FROM unnest(v_rows) u WHERE u.code IS NOT NULL;
     PERFORM queen._record_expiries(v_rows, r.counts, r.expiries) WHERE array_remove(r.expiries, NULL) <> '{}';
     RETURN QUERY
-    SELECT r.items[m.item], queen._encode_reference(p_queue, queen._partition_name(m.partition_id), m.id, m.at, NULL),
+    SELECT r.items[m.item], queen._encode_reference(p_queue, queen._partition_name(m.partition_id), m.id, m.at, p_deliver_at => NULL),
         m.status = 'duplicate', m.id
     FROM (SELECT x.*, coalesce(v_ids[x.item], x.generated_id) AS id FROM queen._pushed_items(v_rows, r.counts) x OFFSET 0) m;
 END $$;
@@ -68,6 +70,6 @@ BEGIN
         INTO r_row.status, r_row.partition_id, r_row.base_offset, r_row.first_item, r_row.frames;
         PERFORM queen._record_expiries(ARRAY[r_row], '{1}', ARRAY[r_job.expires_at]);
     END IF;
-    RETURN ROW(r_job.item, queen._encode_reference(p_queue, r.partition, r.transaction_id, r.at, NULL), false,
+    RETURN ROW(r_job.item, queen._encode_reference(p_queue, r.partition, r.transaction_id, r.at, p_deliver_at => NULL), false,
         r.transaction_id)::queen.enqueued_job;
 END $$;

@@ -49,13 +49,14 @@ BEGIN
         r.repeated_job := r_job.repeated_job;
     END IF;
     r_stored := queen._store_timer(r, p_sequence);
-    v_reference := queen._encode_reference(p_queue, r.partition, r_stored.transaction_id, NULL, r_stored.deliver_at);
+    v_reference := queen._encode_reference(p_queue, r.partition, r_stored.transaction_id, p_offset => NULL,
+        p_deliver_at => r_stored.deliver_at);
     IF r_job.id IS NOT NULL THEN
         v_request := queen._debounce_request_key(p_queue, r.timer_key, r_job.id);
         IF v_request IS NOT NULL THEN
             -- Only the holder of the timer writes this row, so it can be locked out of order.
             PERFORM queen._kv_put(p_tenant_id, 'regent.jobs', v_request, to_jsonb(v_reference),
-                clock_timestamp() + interval '10 minutes', NULL, clock_timestamp());
+                clock_timestamp() + interval '10 minutes', p_expect => NULL, p_now => clock_timestamp());
         END IF;
     END IF;
     RETURN ROW(r_job.item, v_reference, r_stored.status = 'rescheduled', r_stored.transaction_id)::queen.enqueued_job;

@@ -10,7 +10,8 @@ CREATE OR REPLACE FUNCTION queen.set_progress_v1(
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 BEGIN
-    PERFORM queen._store_job_value('progress', p_partition_id, p_offset, p_lease_id, p_progress, p_group, NULL, p_tenant_id, NULL);
+    PERFORM queen._store_job_value('progress', p_partition_id, p_offset, p_lease_id, p_progress, p_group, p_ttl_seconds => NULL,
+        p_tenant_id => p_tenant_id, p_error => NULL);
 END $$;
 COMMENT ON FUNCTION queen.set_progress_v1(uuid, bigint, text, json, text, uuid) IS
 'Stores up to 64 KiB of JSON as the progress of a message that the caller has leased, in place of any earlier one. It stays '

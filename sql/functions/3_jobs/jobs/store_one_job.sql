@@ -91,8 +91,9 @@ BEGIN
         RETURN NULL;
     END IF;
     v_timeout := queen._limit_lock_wait();
-    r_job := queen._schedule_job(p_tenant_id, p_queue, (queen._parse_jobs(ARRAY[p_payload], p_options, NULL, 1))[1],
-        false, NULL, nextval('queen.log_timers_id_seq'));
+    r_job := queen._schedule_job(p_tenant_id, p_queue, (queen._parse_jobs(ARRAY[p_payload], p_options, p_rules => NULL,
+        p_max_jobs => 1))[1],
+        p_sealed => false, p_producer_sub => NULL, p_sequence => nextval('queen.log_timers_id_seq'));
     v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN ROW(0, r_job.reference, r_job.duplicate, r_job.transaction_id, false)::queen.enqueued_job_v2;
 END $$;

@@ -42,7 +42,7 @@ BEGIN
     RETURN QUERY
     SELECT j.item, f.reference, true, j.id
     FROM unnest(v_own) j CROSS JOIN LATERAL (
-        SELECT queen._encode_reference(p_queue, t.partition, j.id, NULL, t.deliver_at)
+        SELECT queen._encode_reference(p_queue, t.partition, j.id, p_offset => NULL, p_deliver_at => t.deliver_at)
         FROM queen._scheduled_with_id(p_tenant_id, p_queue, j.partition, j.id) t WHERE t.key_role IS NOT NULL
         UNION ALL
         SELECT queen.reference_v1(p_queue, queen._partition_name(k.partition_id), j.id, k.at)

@@ -38,7 +38,7 @@ BEGIN
             RETURN queen._job_word(r.state);
         END IF;
     END IF;
-    r := queen._job_status(p_tenant_id, p_reference, NULL);
+    r := queen._job_status(p_tenant_id, p_reference, p_group => NULL);
     RETURN CASE WHEN r.queue <> r_ref.queue COLLATE "C" THEN 'unknown'
         WHEN r.state = 'scheduled' AND r.expires_at <= r.run_at THEN 'canceled' ELSE r.state END;
 END $$;
@@ -60,7 +60,7 @@ CREATE OR REPLACE FUNCTION queen._has_worker(p_tenant_id uuid, p_reference text)
 LANGUAGE plpgsql STABLE STRICT
 SET enable_sort = on AS $$
 DECLARE
-    r queen.job_row_v2 := queen._job_status(p_tenant_id, p_reference, NULL);
+    r queen.job_row_v2 := queen._job_status(p_tenant_id, p_reference, p_group => NULL);
 BEGIN
     RETURN r.state IN ('running', 'canceling') OR r.state = 'pending' AND EXISTS (
         SELECT FROM queen._states(r.partition_id, r.consumer_group, r."offset", r."offset", clock_timestamp()) s WHERE s.state = 'queued');
@@ -78,7 +78,8 @@ LANGUAGE plpgsql STABLE
 SET enable_sort = on AS $$
 BEGIN
     RETURN CASE p_state WHEN 'canceling' THEN true
-        WHEN 'retrying' THEN ((queen._job_status(p_tenant_id, p_reference, NULL)).expires_at <= clock_timestamp()) IS TRUE ELSE false END;
+        WHEN 'retrying' THEN ((queen._job_status(p_tenant_id, p_reference,
+            p_group => NULL)).expires_at <= clock_timestamp()) IS TRUE ELSE false END;
 END $$;
 
 -- Returns the first job that waits for a key to become free; see held_keys.sql. The function is inlined.
@@ -120,7 +121,8 @@ LANGUAGE plpgsql STABLE AS $$
 BEGIN
     SELECT h.reference, h.state INTO reference, state FROM queen._key_holder(k, p_skips_job, p_skips_predecessor) h;
     IF reference IS NULL THEN
-        SELECT queen._encode_reference(t.queue, t.partition, t.transaction_id, NULL, t.deliver_at), 'scheduled' INTO reference, state
+        SELECT queen._encode_reference(t.queue, t.partition, t.transaction_id, p_offset => NULL,
+            p_deliver_at => t.deliver_at), 'scheduled' INTO reference, state
         FROM queen._first_waiter(k.tenant_id, k.queue, k.key) t WHERE t.deliver_at <= clock_timestamp();
     END IF;
     is_predecessor := CASE WHEN p_follows IS NULL OR reference IS NULL THEN false
@@ -194,7 +196,7 @@ CREATE OR REPLACE FUNCTION queen._reserve_keys(p_tenant_id uuid, p_queue text, p
 RETURNS TABLE (key text, reference text)
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    RETURN QUERY SELECT h.key, h.reference FROM queen._reserve_unique_keys(p_tenant_id, p_queue, p_keys, p_ended, NULL) h;
+    RETURN QUERY SELECT h.key, h.reference FROM queen._reserve_unique_keys(p_tenant_id, p_queue, p_keys, p_ended, p_follows => NULL) h;
 END $$;
 
 -- Calls _reserve_keys for a caller that already holds later locks, and so must not wait. Returns the keys that are held,

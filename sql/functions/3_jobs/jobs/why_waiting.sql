@@ -123,7 +123,7 @@ DECLARE
     r_each queen.partition_controls := (SELECT x FROM queen.partition_controls x WHERE x.queue_id = q.id AND x.consumer_group = p_group);
     v_tokens double precision := (
         SELECT queen._tokens_at(r_group, b, p_now) FROM queen.group_buckets b WHERE b.queue_id = q.id AND b.consumer_group = p_group);
-    v_token_at timestamptz := queen._limited_until(q.id, j.partition_id, p_group, c.rate_tokens, c.rate_counted_at, NULL);
+    v_token_at timestamptz := queen._limited_until(q.id, j.partition_id, p_group, c.rate_tokens, c.rate_counted_at, p_leases => NULL);
     v_due_at timestamptz := (
         SELECT greatest(CASE WHEN q.delayed_processing > 0 THEN s.created_at + make_interval(secs => q.delayed_processing) END,
             queen._due_at(q.window_buffer, 0, p.id, p.log_start, c.committed))
@@ -133,7 +133,8 @@ BEGIN
     RETURN CASE
         WHEN v_due_at > p_now
             THEN queen._job_wait('delay', 'The delayedProcessing or windowBuffer of its queue holds it back until %s.', v_due_at)
-        WHEN queen._limited_until(q.id, j.partition_id, p_group, NULL, NULL, c.counted_leases) > p_now
+        WHEN queen._limited_until(q.id, j.partition_id, p_group, p_tokens => NULL, p_counted_at => NULL,
+            p_leases => c.counted_leases) > p_now
             THEN queen._with_hung_jobs(queen._job_wait('limit', format(
                 'It waits at the limit of %s running at once for its key (partitionConcurrency).', r_each.concurrency)),
                     q, p_group, j.partition_id)
@@ -142,7 +143,8 @@ BEGIN
             r_each.rate_messages, r_each.rate_seconds), v_token_at)
         WHEN r_group.max_concurrency <= (SELECT count(*) FROM queen._slot_holders(q.id, p_group) l WHERE l.expires_at > p_now)
             THEN queen._with_hung_jobs(queen._job_wait('limit', format(
-                'It waits at the limit of %s running at once (maxConcurrency).', r_group.max_concurrency)), q, p_group, NULL)
+                'It waits at the limit of %s running at once (maxConcurrency).', r_group.max_concurrency)), q, p_group,
+                    p_partition_id => NULL)
         WHEN v_tokens < 1 THEN queen._job_wait('limit', format(
             'It waits at the limit of %s in %s s (rateLimit), which allows the next job at %%s.', r_group.rate_messages,
                 r_group.rate_seconds),

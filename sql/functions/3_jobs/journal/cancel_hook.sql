@@ -197,7 +197,7 @@ DECLARE
 BEGIN
     IF queen._has_hook(r_queue, '.on_cancel') THEN
         v_reference := coalesce(v_reference, queen._enqueue_cancel_hook(k, j, r_queue));
-        r_hook := queen._job_status(r_queue.tenant_id, v_reference, NULL);
+        r_hook := queen._job_status(r_queue.tenant_id, v_reference, p_group => NULL);
     END IF;
     -- The child of a canceled hook could still undo the work of the next job.
     IF r_hook.state = 'canceled' AND (
@@ -281,7 +281,7 @@ BEGIN
     ELSIF NOT queen._is_canceled(j.partition_id, j.consumer_group, j."offset") THEN
         RETURN queen._job_wait('hook', 'It has expired. Its hook on_cancel is enqueued when a worker asks for jobs, or when you cancel it.');
     ELSIF v_hook IS NOT NULL THEN
-        r := queen._job_wait('hook', CASE (queen._job_status(p_tenant_id, v_hook, NULL)).state
+        r := queen._job_wait('hook', CASE (queen._job_status(p_tenant_id, v_hook, p_group => NULL)).state
             WHEN 'dead_letter' THEN 'Its cancellation is stuck, because the job of its hook on_cancel is a dead letter. '
                 'Redrive, cancel or delete that job.'
             ELSE 'Its cancellation waits for the job of its hook on_cancel.' END);

@@ -22,7 +22,8 @@ BEGIN
     RETURN (
         SELECT j FROM queen._journal_messages(p_partition_id, p_offset) m
         CROSS JOIN LATERAL queen._owner(m.partition_id) o
-        CROSS JOIN LATERAL queen._message_jobs(m.partition_id, m.at, NULL, queen._task_group(o.queue_id), clock_timestamp()) j
+        CROSS JOIN LATERAL queen._message_jobs(m.partition_id, m.at, p_id => NULL, p_group => queen._task_group(o.queue_id),
+            p_now => clock_timestamp()) j
         WHERE (
             SELECT true FROM queen.log_redrives x
             WHERE x.origin_partition_id = m.partition_id AND x.origin_offset = m.at
@@ -76,7 +77,7 @@ BEGIN
             WHERE g.name IS NULL
                 OR (SELECT s.state FROM queen._states(m.partition_id, g.name, m.at, m.at, now()) s) NOT IN ('redriven', 'unknown')
             OFFSET 0) g
-        CROSS JOIN LATERAL queen._message_jobs(m.partition_id, m.at, NULL, g.name, clock_timestamp()) j
+        CROSS JOIN LATERAL queen._message_jobs(m.partition_id, m.at, p_id => NULL, p_group => g.name, p_now => clock_timestamp()) j
     LOOP
         k.cancels := k.cancels OR r.state = 'canceled';
         v_is_canceling := v_is_canceling OR r.state = 'canceling';
@@ -223,7 +224,7 @@ BEGIN
         PERFORM queen._cancel_child(v_tenant, c);
         k.cancels := false;
     END IF;
-    j := queen._job_status(v_tenant, c.reference, NULL);
+    j := queen._job_status(v_tenant, c.reference, p_group => NULL);
     k.needs_key := NULL;
     IF j.state = 'completed' AND c.output IS NOT NULL THEN
         j.output := c.output;

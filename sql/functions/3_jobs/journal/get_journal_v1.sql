@@ -18,7 +18,7 @@ DECLARE
     -- A page ends with a call and a position.
     v_call integer := queen._page_start(split_part(p_after, '.', 1), p_limit);
     v_position integer := queen._page_start(regexp_replace(p_after COLLATE "C", '^[0-9]*[.]?', ''), p_limit);
-    r_place queen.job_journal := queen._signal_place(v_tenant, queen._job_status(v_tenant, p_reference, NULL));
+    r_place queen.job_journal := queen._signal_place(v_tenant, queen._job_status(v_tenant, p_reference, p_group => NULL));
     e queen.job_journal;
     v_entries json[] := '{}';
     v_next text;

@@ -18,7 +18,7 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_after integer := queen._page_start(p_after, p_limit);
-    r_place queen.job_journal := queen._signal_place(v_tenant, queen._job_status(v_tenant, p_reference, NULL));
+    r_place queen.job_journal := queen._signal_place(v_tenant, queen._job_status(v_tenant, p_reference, p_group => NULL));
     v_children json[];
     v_items integer[];
 BEGIN

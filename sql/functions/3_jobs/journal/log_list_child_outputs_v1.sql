@@ -17,7 +17,7 @@ BEGIN
         WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.name = k.name AND x.item = k.item
           AND (x.state = 'unfinished' AND NOT x.encrypted) IS TRUE OFFSET 0) c
     CROSS JOIN LATERAL queen._journal_owner(k.partition_id, k."offset") o
-    CROSS JOIN LATERAL queen._job_status(o.tenant_id, c.reference, NULL) j
+    CROSS JOIN LATERAL queen._job_status(o.tenant_id, c.reference, p_group => NULL) j
     WHERE j.state = 'completed' AND j.output IS NOT NULL
     LIMIT 100;
 END $$;

@@ -17,7 +17,7 @@ LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();
-    j queen._held_job := queen._leased_job(p_partition_id, p_offset, p_lease_id, p_group, NULL);
+    j queen._held_job := queen._leased_job(p_partition_id, p_offset, p_lease_id, p_group, p_tenant_id => NULL);
 BEGIN
     IF (queen._store_own_result(j, p_name, p_value, p_call => 0)).name IS NULL THEN
         PERFORM queen._refuse_recorded(j, p_name);

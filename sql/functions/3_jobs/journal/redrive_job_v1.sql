@@ -20,7 +20,7 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();
     v_tenant uuid := queen._tenant(p_tenant_id);
-    j queen.job_row_v2 := queen._job_status(v_tenant, p_reference, NULL);
+    j queen.job_row_v2 := queen._job_status(v_tenant, p_reference, p_group => NULL);
     r_place queen.job_journal := queen._signal_place(v_tenant, j);
     v_forgotten queen.job_journal[];
     v_spawns text[]; -- the names of the forgotten ones

@@ -30,7 +30,7 @@ BEGIN
     WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.name = k.name AND x.item = k.item;
     IF k.redriven OR (CASE WHEN c.state = 'canceled' AND c.error IS NOT NULL -- only an expiry leaves an error
         THEN (queen._latest_status(k.partition_id, k."offset")).state NOT IN ('completed', 'canceled') END) THEN
-        j := (SELECT queen._job_status(o.tenant_id, c.reference, NULL) FROM queen._journal_owner(k.partition_id, k."offset") o);
+        j := (SELECT queen._job_status(o.tenant_id, c.reference, p_group => NULL) FROM queen._journal_owner(k.partition_id, k."offset") o);
     END IF;
     k.cancels := false;
     k.watched_id := j.partition_id;
@@ -58,7 +58,7 @@ BEGIN
        OR (queen._latest_status(k.partition_id, k."offset")).state IN ('canceling', 'canceled') THEN
         RETURN true;
     END IF;
-    j := queen._job_status(v_tenant, c.reference, NULL);
+    j := queen._job_status(v_tenant, c.reference, p_group => NULL);
     IF (j.expired OR j.dead_letter_id IS NOT NULL AND j.state = 'dead_letter') IS NOT TRUE THEN
         RETURN true;
     ELSIF queen._is_paused('maintenance_mode') OR j.expired AND j."offset" IS NULL THEN -- a timer has yet to fire
@@ -106,7 +106,7 @@ BEGIN
     PERFORM queen._move_signals(queen._journal_of(j.partition_id, j."offset"), 0, ROW(v_partition_id, r."offset"), 0);
     -- _check_child makes a dead letter unfinished again. Items with the same id watch the same job.
     UPDATE queen.job_children x
-    SET reference = queen._encode_reference(r.queue, r.partition, 'dlq:' || v_id, r."offset", NULL),
+    SET reference = queen._encode_reference(r.queue, r.partition, 'dlq:' || v_id, r."offset", p_deliver_at => NULL),
         state = CASE WHEN x.state = 'canceled' THEN 'dead_letter' ELSE x.state END
     WHERE x.partition_id = c.partition_id AND x."offset" = c."offset" AND x.name = c.name AND x.item = ANY (c.item || ARRAY(
         SELECT w.item FROM queen._watchers(j.partition_id, j."offset", j."offset") w

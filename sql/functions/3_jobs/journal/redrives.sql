@@ -78,7 +78,7 @@ CREATE OR REPLACE FUNCTION queen._forget_failures(p_ids uuid[]) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     PERFORM queen._forget_entries(ARRAY(
-        SELECT f FROM unnest(queen._entries_to_forget(k.partition_id, k."offset", NULL)) f
+        SELECT f FROM unnest(queen._entries_to_forget(k.partition_id, k."offset", p_from_step => NULL)) f
         WHERE (
             SELECT true FROM queen.job_journal x
             WHERE x.partition_id = f.partition_id AND x."offset" = f."offset" AND x.kind = f.kind AND x.name = f.name

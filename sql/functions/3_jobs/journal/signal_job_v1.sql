@@ -53,7 +53,7 @@ DECLARE
     t queen.log_timers;
 BEGIN
     LOOP
-        j := queen._job_status(p_tenant_id, p_reference, NULL);
+        j := queen._job_status(p_tenant_id, p_reference, p_group => NULL);
         IF j.state = 'scheduled' THEN
             t := (queen._find_job(p_tenant_id, queen._parse_reference(p_reference))).timer;
             IF t.transaction_id = t.message_id::text AND NOT EXISTS (

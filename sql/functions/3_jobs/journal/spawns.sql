@@ -14,7 +14,8 @@ DECLARE
         FROM queen._entry(s.partition_id, s."offset", 'spawn', s.name, 0) e);
     r record;
 BEGIN
-    SELECT queen._encode_reference(q.name, p.name, queen._id_at(p.id, p.log_start, j."offset"), j."offset", NULL) AS reference,
+    SELECT queen._encode_reference(q.name, p.name, queen._id_at(p.id, p.log_start, j."offset"), j."offset",
+        p_deliver_at => NULL) AS reference,
         (SELECT nullif(m.headers[queen._frame_position(m, j."offset")]::json ->> 'regent-priority', 'normal')
          FROM queen._segment_at(p.id, j."offset") m, queen._named_queue(j.tenant_id, s.queue) c WHERE NOT c.ordered) AS priority
     INTO r FROM queen.log_partitions p, LATERAL (SELECT x.name FROM queen.queues x WHERE x.id = p.queue_id OFFSET 0) q
@@ -210,7 +211,8 @@ BEGIN
             FROM (SELECT unnest(p_stored) AS e, unnest(p_keys) AS key, unnest(p_jobs) AS job) u
         ) e
         CROSS JOIN LATERAL queen._parse_reference(e.reference) r
-        CROSS JOIN LATERAL (SELECT CASE WHEN e.duplicate THEN queen._job_status(j.tenant_id, e.reference, NULL) END OFFSET 0) d (status)
+        CROSS JOIN LATERAL (SELECT CASE WHEN e.duplicate THEN queen._job_status(j.tenant_id, e.reference,
+            p_group => NULL) END OFFSET 0) d (status)
     ), listed AS (
         INSERT INTO queen.job_children (partition_id, "offset", key, item, follows, name, reference)
         SELECT s.partition_id, s."offset", c.key, c.item, NOT c.duplicate, s.name, c.reference FROM children c

@@ -60,15 +60,17 @@ BEGIN
     r_out.groups := '{}';
     r_out.frames := '{}';
     IF r_out.replayed THEN
-        PERFORM queen._decide_marked(queen._tenant(p_tenant_id), p_queues, p_counts, p_own_options, false);
+        PERFORM queen._decide_marked(queen._tenant(p_tenant_id), p_queues, p_counts, p_own_options, p_skip_locked => false);
         p_headers := queen._check_own_pushes(queen._tenant(p_tenant_id), p_queues, p_partitions, p_counts, p_payloads, p_headers,
             p_own_options, p_may_refuse => false);
         -- The time of a reference is a minute before the server accepted the message.
         v_ruled := queen._ruled_groups(queen._tenant(p_tenant_id), p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys,
             p_sealed, p_headers, p_own_options, ARRAY(
                 SELECT least(p_reference_times[g] + interval '1 minute', clock_timestamp()) FROM generate_subscripts(p_queues, 1) g));
-        v_rows := queen._push_by_rules(v_ruled, p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, NULL, false,
-            queen._tenant(p_tenant_id), NULL, p_producer_subs, p_sealed, p_headers);
+        v_rows := queen._push_by_rules(v_ruled, p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, p_nonces => NULL,
+            p_skip_locked => false,
+            p_tenant_id => queen._tenant(p_tenant_id), p_trace_ids => NULL, p_producer_subs => p_producer_subs, p_sealed => p_sealed,
+                p_headers => p_headers);
         FOREACH r_row IN ARRAY coalesce(v_rows, '{}') LOOP
             IF r_row.status = 'failed' THEN
                 PERFORM queen._raise(r_row.code, r_row.error);

@@ -54,7 +54,8 @@ BEGIN
     END IF;
     IF p_headers IS NOT NULL THEN
         PERFORM queen._check_priorities(queen._tenant(p_tenant_id), p_queues, p_partitions, p_counts, p_headers)
-        WHERE queen._check_push(p_queues, p_partitions, p_counts, p_payloads, NULL, NULL, NULL, NULL, NULL, NULL, p_headers);
+        WHERE queen._check_push(p_queues, p_partitions, p_counts, p_payloads, p_ids => NULL, p_keys => NULL, p_trace_ids => NULL,
+            p_producer_subs => NULL, p_nonces => NULL, p_sealed => NULL, p_headers => p_headers);
     END IF;
     v_is_single := cardinality(p_queues) = 1 AND p_counts[1] > 0 AND p_sealed[1] IS NOT TRUE
         AND queen._check_push(p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, p_trace_ids,

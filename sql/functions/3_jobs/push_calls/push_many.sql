@@ -81,7 +81,8 @@ BEGIN
         v_starts := 0 || queen._running_sums(v_counts);
         v_rows := queen._push(array_fill(p_queue, ARRAY[cardinality(v_counts)]), v_partitions, v_counts,
             queen._pick(v_payloads, v_order), queen._pick(p_transaction_ids, v_order), queen._pick(p_keys, v_order),
-            NULL, false, v_tenant, NULL, NULL, NULL, queen._pick(v_headers, v_order));
+            p_nonces => NULL, p_skip_locked => false, p_tenant_id => v_tenant, p_trace_ids => NULL, p_producer_subs => NULL,
+                p_sealed => NULL, p_headers => queen._pick(v_headers, v_order));
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);
 

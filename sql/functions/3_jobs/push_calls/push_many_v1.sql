@@ -11,7 +11,7 @@ LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 AS $$
 BEGIN
-    RETURN QUERY SELECT * FROM queen._push_many(p_queue, p_payloads, p_partitions, p_transaction_ids, p_keys, NULL);
+    RETURN QUERY SELECT * FROM queen._push_many(p_queue, p_payloads, p_partitions, p_transaction_ids, p_keys, p_headers => NULL);
 END $$;
 COMMENT ON FUNCTION queen.push_many_v1(text, json[], text[], text[], text[]) IS
 'Like push_many_v2, without headers.';

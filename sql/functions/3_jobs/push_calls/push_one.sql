@@ -42,8 +42,8 @@ BEGIN
             RETURN r_job;
         END IF;
     END IF;
-    r_appended := queen._append_one(v_tenant, p_queue, p_partition, v_payload, p_transaction_id, p_key, v_headers, NULL,
-        false, NULL, NULL, true);
+    r_appended := queen._append_one(v_tenant, p_queue, p_partition, v_payload, p_transaction_id, p_key, v_headers, p_nonce => NULL,
+        p_skip_locked => false, p_trace_id => NULL, p_producer_sub => NULL, p_checks_rules => true);
     IF r_appended.at IS NOT NULL THEN
         v_timeout := set_config('lock_timeout', v_timeout, true);
         RETURN ROW(0, 'queued', r_appended.message_id, r_appended.transaction_id, r_appended.at,

@@ -16,7 +16,7 @@ LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 AS $$
 BEGIN
-    RETURN NEXT queen._push_one(p_queue, p_payload, p_partition, p_transaction_id, p_key, NULL);
+    RETURN NEXT queen._push_one(p_queue, p_payload, p_partition, p_transaction_id, p_key, p_headers => NULL);
 END $$;
 COMMENT ON FUNCTION queen.push_v1(text, json, text, text, text) IS
 'Like push_v2, without headers.';

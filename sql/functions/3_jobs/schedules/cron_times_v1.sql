@@ -21,7 +21,7 @@ BEGIN
     ELSIF v_after < 'epoch' OR v_after >= '2200-01-01Z' THEN
         PERFORM queen._raise('QN400', 'after must be a time in the years 1970 to 2199', 'after');
     END IF;
-    PERFORM queen._check_unambiguous(NULL, NULL, NULL, p_cron, p_timezone);
+    PERFORM queen._check_unambiguous(p_tenant_id => NULL, p_queue => NULL, p_name => NULL, p_cron => p_cron, p_timezone => p_timezone);
     RETURN queen._first_times(queen._parse_rule(p_cron, coalesce(p_timezone, 'UTC'), v_after), v_after, p_count);
 END $$;
 COMMENT ON FUNCTION queen.cron_times_v1(text, text, timestamptz, integer) IS

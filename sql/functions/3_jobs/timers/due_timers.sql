@@ -47,7 +47,7 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._due_tenants(p_now timestamptz) RETURNS uuid[]
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    RETURN (SELECT array_agg(DISTINCT d.tenant_id) FROM queen._due_timer_queues(NULL, p_now) d);
+    RETURN (SELECT array_agg(DISTINCT d.tenant_id) FROM queen._due_timer_queues(p_tenant_id => NULL, p_now => p_now) d);
 END $$;
 
 /*

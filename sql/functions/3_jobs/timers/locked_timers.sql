@@ -15,7 +15,7 @@ DECLARE
     r record;
 BEGIN
     BEGIN
-        RETURN QUERY SELECT * FROM queen._push_timers(p_tenant_id, p_timers, false);
+        RETURN QUERY SELECT * FROM queen._push_timers(p_tenant_id, p_timers, p_skip_locked => false);
         RETURN;
     EXCEPTION WHEN OTHERS THEN
         v_deadline := clock_timestamp() + interval '1 second';
@@ -54,7 +54,7 @@ RETURNS TABLE (timers tid[], status text, error text)
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     IF clock_timestamp() < p_deadline THEN
-        RETURN QUERY SELECT * FROM queen._push_timers(p_tenant_id, p_timers, true);
+        RETURN QUERY SELECT * FROM queen._push_timers(p_tenant_id, p_timers, p_skip_locked => true);
     ELSE
         RETURN QUERY SELECT p_timers, 'busy', NULL;
     END IF;

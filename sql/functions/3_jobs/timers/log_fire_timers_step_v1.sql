@@ -24,7 +24,8 @@ DECLARE
     v_timeout text;
     v_now timestamptz := clock_timestamp();
     v_tenants uuid[] := queen._due_tenants(v_now);
-    v_schedule_tenants uuid[] := (SELECT array_agg(DISTINCT d.tenant_id) FROM queen._due_schedule_queues(NULL, v_now) d);
+    v_schedule_tenants uuid[] := (SELECT array_agg(DISTINCT d.tenant_id) FROM queen._due_schedule_queues(p_tenant_id => NULL,
+        p_now => v_now) d);
     v_tenant uuid;
     v_shares integer;
     v_more_schedules boolean;

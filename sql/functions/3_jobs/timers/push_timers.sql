@@ -77,8 +77,9 @@ BEGIN
         ) g
     ) groups;
     v_rows := queen._push_groups(r.queues, r.partitions, r.counts, r.payloads, r.ids, queen._unless_all_null(r.keys),
-        NULL, p_skip_locked, p_tenant_id, NULL, queen._unless_all_null(r.subs), r.sealed, r.message_ids,
-        queen._unless_all_null(r.headers), p_of_timers => true, p_is_chosen => r.is_chosen);
+        p_nonces => NULL, p_skip_locked => p_skip_locked, p_tenant_id => p_tenant_id, p_trace_ids => NULL,
+            p_producer_subs => queen._unless_all_null(r.subs), p_sealed => r.sealed, p_message_ids => r.message_ids,
+        p_headers => queen._unless_all_null(r.headers), p_of_timers => true, p_is_chosen => r.is_chosen);
     IF array_remove(r.expiries, NULL) <> '{}' THEN
         PERFORM queen._record_expiries(v_rows, r.counts, r.expiries);
     END IF;

@@ -23,7 +23,7 @@ BEGIN
     IF (r.queue <> '' AND r.timer_key <> '' AND r.partition IS NOT NULL AND octet_length(v_names) <= 255
         AND v_names !~ E'[\\x01-\\x1f\\x7f]') IS NOT TRUE THEN
         PERFORM queen._check_timer_key(r.queue, r.timer_key), queen._check_name(r.partition, 'partition'),
-            queen._check_items(ARRAY[r.transaction_id], NULL);
+            queen._check_items(ARRAY[r.transaction_id], p_keys => NULL);
     END IF;
     IF r.partition = '' THEN
         PERFORM queen._raise('QN400', 'partition must not be empty', 'partition');

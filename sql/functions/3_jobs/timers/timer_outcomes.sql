@@ -74,7 +74,7 @@ BEGIN
     IF r.key_role = 'awaits' THEN
         PERFORM queen._wake_first_waiter(r);
     END IF;
-    PERFORM queen._follow_ended_timer(queen._job_hash(r.tenant_id, r.queue, r.partition, r.transaction_id), NULL);
+    PERFORM queen._follow_ended_timer(queen._job_hash(r.tenant_id, r.queue, r.partition, r.transaction_id), r_letter => NULL);
     PERFORM queen._record_task_event(q.id, 'canceled', 1) FROM queen._named_queue(r.tenant_id, r.queue) q;
 END $$;
 

@@ -141,7 +141,7 @@ BEGIN
                 THEN queen._kv_get_many(p_tenant, v_namespace, v_op -> 'keys', v_bytes_left, v_now)
                 ELSE queen._kv_page(p_tenant, v_namespace, v_op ->> 'prefix', v_op ->> 'after',
                     queen._kv_page_size(nullif(v_op -> 'limit', 'null')::numeric, v_limits),
-                    v_op @> '{"keysOnly": true}', NULL, v_bytes_left, v_now) END;
+                    v_op @> '{"keysOnly": true}', p_include_expired => NULL, p_max_bytes => v_bytes_left, p_now => v_now) END;
             v_bytes_left := v_bytes_left - (v_result -> 'bytes')::bigint;
             v_result := v_result - 'bytes';
         ELSE

@@ -18,7 +18,7 @@ LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 AS $$
 DECLARE
-    v_limits jsonb := queen._kv_limits(NULL);
+    v_limits jsonb := queen._kv_limits(p_limits => NULL);
 BEGIN
     IF queen._kv_namespace_error(p_namespace) IS NOT NULL THEN
         PERFORM queen._kv_reject('namespace', queen._kv_namespace_error(p_namespace), 'kv_bad_namespace');

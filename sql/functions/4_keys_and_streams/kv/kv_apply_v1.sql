@@ -10,7 +10,7 @@ DECLARE
     v_timeout text := queen._limit_lock_wait();
     v_results jsonb;
 BEGIN
-    v_results := queen._kv_apply(queen._tenant(p_tenant_id), p_operations, NULL);
+    v_results := queen._kv_apply(queen._tenant(p_tenant_id), p_operations, p_limits => NULL);
     v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN v_results;
 END $$;

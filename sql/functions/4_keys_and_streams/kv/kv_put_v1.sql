@@ -23,7 +23,7 @@ DECLARE
     v_expires_at timestamptz := queen._kv_expiry(p_value, p_ttl_seconds);
     v_version bigint;
 BEGIN
-    v_version := (queen._kv_put(v_tenant, p_namespace, p_key, p_value, v_expires_at, NULL, v_now)).version;
+    v_version := (queen._kv_put(v_tenant, p_namespace, p_key, p_value, v_expires_at, p_expect => NULL, p_now => v_now)).version;
     RETURN NEXT ROW(p_namespace, p_key, p_value, v_version, v_expires_at, v_now)::queen.kv_row;
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;

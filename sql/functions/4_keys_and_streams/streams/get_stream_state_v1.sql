@@ -16,7 +16,8 @@ LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 BEGIN
     PERFORM queen._raise('QN409', 'the state is encrypted: read it over HTTP, through a server with the key')
-    FROM queen.log_find_encrypted_v1(NULL, ARRAY[p_partition_id], p_tenant_id, p_or_formerly => true) e
+    FROM queen.log_find_encrypted_v1(p_queues => NULL, p_partition_ids => ARRAY[p_partition_id], p_tenant_id => p_tenant_id,
+        p_or_formerly => true) e
     WHERE EXISTS (
         SELECT FROM queen_streams.state s
         WHERE s.partition_id = e.partition_id AND s.query_id = p_query_id AND queen._are_envelopes(ARRAY[s.value::text]) OFFSET 0);

@@ -61,8 +61,9 @@ BEGIN
     ELSIF p_ack_count < 0 THEN
         PERFORM queen._raise('QN400', 'ack.count must not be negative', 'ack.count');
     ELSIF v_pushes THEN
-        PERFORM queen._check_push(p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, NULL, NULL,
-            NULL, p_sealed, p_headers);
+        PERFORM queen._check_push(p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, p_trace_ids => NULL,
+            p_producer_subs => NULL,
+            p_nonces => NULL, p_sealed => p_sealed, p_headers => p_headers);
         PERFORM queen._check_priorities(v_tenant, p_queues, p_partitions, p_counts, p_headers);
     END IF;
     IF p_lock_timeout_ms > 0 THEN
@@ -73,16 +74,17 @@ BEGIN
             p_sealed, p_headers);
         PERFORM queen._reserve_ruled_keys(v_tenant, v_ruled);
     END IF;
-    r_targets := queen._spread(v_tenant, p_queues, p_partitions, p_counts, p_transaction_ids, p_keys, NULL, p_headers,
+    r_targets := queen._spread(v_tenant, p_queues, p_partitions, p_counts, p_transaction_ids, p_keys, p_nonces => NULL,
+        p_headers => p_headers,
         p_may_lock => false);
     v_queue := queen._lock_stream_state(v_tenant, p_query_id, p_partition_id, r_targets.queues, r_targets.partitions);
 
     IF v_pushes THEN
         v_pushed := queen._stream_push_results(p_queues, p_partitions,
             queen._push_by_rules(v_ruled, p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, r_targets.call_nonces,
-                false, v_tenant, NULL,
-                CASE WHEN p_producer_sub IS NOT NULL
-                    THEN array_fill(p_producer_sub, ARRAY[cardinality(p_payloads)]) END, p_sealed, p_headers));
+                p_skip_locked => false, p_tenant_id => v_tenant, p_trace_ids => NULL,
+                p_producer_subs => CASE WHEN p_producer_sub IS NOT NULL
+                    THEN array_fill(p_producer_sub, ARRAY[cardinality(p_payloads)]) END, p_sealed => p_sealed, p_headers => p_headers));
     END IF;
     IF p_lease_id IS NOT NULL THEN
         v_acked := queen._stream_ack(p_partition_id, coalesce(p_consumer_group, '__QUEUE_MODE__'), p_lease_id,

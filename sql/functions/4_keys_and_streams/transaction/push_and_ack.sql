@@ -49,7 +49,7 @@ BEGIN
     IF coalesce(cardinality(p_queues), 0) + coalesce(cardinality(p_payloads), 0)
         + coalesce(cardinality(p_counts), 0) > 0 THEN
         PERFORM queen._check_push(p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, p_trace_ids,
-            NULL, p_nonces, p_sealed, p_headers);
+            p_producer_subs => NULL, p_nonces => p_nonces, p_sealed => p_sealed, p_headers => p_headers);
         PERFORM queen._check_priorities(v_tenant, p_queues, p_partitions, p_counts, p_headers);
     END IF;
     IF NOT queen._is_list(p_required_leases) THEN
@@ -77,9 +77,9 @@ BEGIN
     IF cardinality(p_queues) > 0 THEN
         RETURN QUERY SELECT * FROM queen._transaction_pushes(
             queen._push_by_rules(v_ruled, p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, r_targets.call_nonces,
-                false, v_tenant, p_trace_ids,
-                CASE WHEN p_producer_sub IS NOT NULL
-                    THEN array_fill(p_producer_sub, ARRAY[cardinality(p_payloads)]) END, p_sealed, p_headers),
+                p_skip_locked => false, p_tenant_id => v_tenant, p_trace_ids => p_trace_ids,
+                p_producer_subs => CASE WHEN p_producer_sub IS NOT NULL
+                    THEN array_fill(p_producer_sub, ARRAY[cardinality(p_payloads)]) END, p_sealed => p_sealed, p_headers => p_headers),
             p_counts);
     END IF;
     -- Check ownership after the pushes, so that another tenant's partition and a missing one fail at the same point.

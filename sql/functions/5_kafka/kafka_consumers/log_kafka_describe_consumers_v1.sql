@@ -16,8 +16,8 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();
     r_group queen.kafka_groups := queen._kafka_lock_group(queen._tenant(p_tenant_id), p_group);
-    v_owned jsonb := queen._kafka_partitions_by_member(r_group.id, false);
-    v_targets jsonb := queen._kafka_partitions_by_member(r_group.id, true);
+    v_owned jsonb := queen._kafka_partitions_by_member(r_group.id, p_targets => false);
+    v_targets jsonb := queen._kafka_partitions_by_member(r_group.id, p_targets => true);
 BEGIN
     IF r_group.type = 'consumer' AND r_group.protocol_type IS NOT NULL THEN
         RETURN QUERY

@@ -16,7 +16,7 @@ BEGIN
     FROM (
         SELECT q.id, u.name, q.numbered_partitions, coalesce(
             CASE WHEN q.has_controls OR queen._is_task_group(q.id, r_group.name)
-                THEN (queen._kafka_check_controls(q.id, r_group.name, true)).reason END,
+                THEN (queen._kafka_check_controls(q.id, r_group.name, p_waits => true)).reason END,
             CASE WHEN q.id <> ALL (r_group.queue_ids) AND queen._has_native_consumers(q.id, r_group.name)
                 THEN (queen._kafka_in_native_use(u.name)).reason END) AS obstacle
         FROM unnest(r_group.topics) u (name)

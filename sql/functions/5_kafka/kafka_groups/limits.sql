@@ -97,7 +97,7 @@ BEGIN
         queen._kafka_over_limit('members', r_others.members + 1, 'the group''s members', 'GROUP_MAX_SIZE_REACHED'),
         queen._kafka_over_limit('group_bytes', r_others.bytes + r_join.metadata_bytes,
             'the bytes of all members'' metadata', 'GROUP_MAX_SIZE_REACHED'),
-        (SELECT c FROM unnest(v_unclaimed) q (id), queen._kafka_check_controls(q.id, r_group.name, true) c
+        (SELECT c FROM unnest(v_unclaimed) q (id), queen._kafka_check_controls(q.id, r_group.name, p_waits => true) c
          WHERE c.error IS NOT NULL LIMIT 1),
         (SELECT queen._kafka_in_native_use(q.name) FROM queen.queues q
          WHERE q.id = ANY (v_unclaimed) AND queen._has_native_consumers(q.id, r_group.name) LIMIT 1));

@@ -63,7 +63,7 @@ BEGIN
     v_controlled := ARRAY(
         SELECT t.id FROM queen._kafka_named_topics(v_tenant, p_topics) t
         WHERE ((t.id = ANY (r_group.queue_ids)) IS NOT TRUE OR queen._is_task_group(t.id, p_group))
-          AND (queen._kafka_check_controls(t.id, p_group, false)).error IS NOT NULL);
+          AND (queen._kafka_check_controls(t.id, p_group, p_waits => false)).error IS NOT NULL);
     v_deleted := queen._kafka_deleted_topics(r_group, p_member_id);
     -- A topic that was created after the member had joined has not been claimed yet.
     PERFORM queen._kafka_claim_queues(r_group, ARRAY(
@@ -82,7 +82,7 @@ BEGIN
             WHEN length(u.metadata) > queen._kafka_limit('offset_metadata_bytes') THEN queen._kafka_over_limit(
                 'offset_metadata_bytes', length(u.metadata), 'the bytes of metadata', 'OFFSET_METADATA_TOO_LARGE')
             WHEN u.next_offset IS NULL THEN queen._kafka_outcome('OFFSET_OUT_OF_RANGE', 'the offset must not be null')
-            WHEN r.queue_id = ANY (v_controlled) THEN queen._kafka_check_controls(r.queue_id, p_group, false)
+            WHEN r.queue_id = ANY (v_controlled) THEN queen._kafka_check_controls(r.queue_id, p_group, p_waits => false)
             WHEN r.queue_id = ANY (v_in_native_use)
                 OR c.worker_id IS NOT NULL AND c.lease_expires_at > clock_timestamp()
                 THEN queen._kafka_in_native_use(r.topic)
@@ -109,7 +109,8 @@ BEGIN
         PERFORM queen._kafka_stage_offsets(r_txn.id, p_group, p_member_id, r_valid.ids, r_valid.offsets,
             r_valid.metadata, r_valid.epochs);
     ELSIF r_valid.ids IS NOT NULL THEN
-        PERFORM queen._kafka_store_cursors(p_group, r_valid.ids, r_valid.offsets, r_valid.metadata, NULL, r_valid.epochs);
+        PERFORM queen._kafka_store_cursors(p_group, r_valid.ids, r_valid.offsets, r_valid.metadata, p_staged_at => NULL,
+            p_leader_epochs => r_valid.epochs);
     END IF;
     PERFORM queen._kafka_record_commit(p.queue_id, p_group) FROM queen.log_partitions p
     WHERE p_generation < 0 AND p.id = ANY (r_valid.ids) GROUP BY p.queue_id;

@@ -28,7 +28,7 @@ DECLARE
          WHERE queen._has_native_consumers(t.queue_id, p_group) LIMIT 1));
 BEGIN
     IF r_refusal.error IS NULL THEN
-        PERFORM queen.delete_consumer_group_v1(p_group, t.topic, true, v_tenant)
+        PERFORM queen.delete_consumer_group_v1(p_group, t.topic, p_delete_metadata => true, p_tenant_id => v_tenant)
         FROM (SELECT * FROM queen._kafka_group_topics(v_tenant, p_group) x ORDER BY x.queue_id) t;
         DELETE FROM queen.kafka_groups g WHERE g.id = r_group.id;
     END IF;

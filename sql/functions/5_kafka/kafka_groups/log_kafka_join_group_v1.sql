@@ -79,7 +79,7 @@ BEGIN
         RETURN NEXT queen._kafka_refuse_join(queen._kafka_outcome('MEMBER_ID_REQUIRED'), r_join.member_id);
     ELSE
         IF p_initial_delay_ms > 0 AND (r_group.state = 'Empty' OR r_group.delayed_until > clock_timestamp()
-            AND queen._kafka_member_error(r_group.id, v_known_id, NULL) <> '') THEN
+            AND queen._kafka_member_error(r_group.id, v_known_id, p_instance_id => NULL) <> '') THEN
             UPDATE queen.kafka_groups g SET delayed_until = clock_timestamp() + p_initial_delay_ms * interval '1 ms'
             WHERE g.id = r_group.id RETURNING * INTO r_group;
         END IF;

@@ -26,14 +26,14 @@ CREATE OR REPLACE FUNCTION queen._kafka_prepare_commit(r_txn queen.kafka_transac
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_groups queen.kafka_groups[] := ARRAY(
-        SELECT queen._kafka_lock_group(r_txn.tenant_id, g.name, true)
+        SELECT queen._kafka_lock_group(r_txn.tenant_id, g.name, p_create => true)
         FROM (
             SELECT DISTINCT o.consumer_group AS name FROM queen.kafka_staged_offsets o
             WHERE o.transaction_id = r_txn.id ORDER BY 1
         ) g);
 BEGIN
     PERFORM pg_advisory_xact_lock(queen._tenant_group_lock(r_txn.tenant_id, g.name)) FROM unnest(v_groups) g;
-    PERFORM queen._lock_topic_partitions(r_txn.tenant_id, array_agg(b.topic), array_agg(b.partition), false)
+    PERFORM queen._lock_topic_partitions(r_txn.tenant_id, array_agg(b.topic), array_agg(b.partition), p_skip_locked => false)
     FROM queen._kafka_staged_partitions(r_txn) b HAVING count(*) > 0;
     PERFORM queen._kafka_lock_cursors(r_txn.tenant_id, g.name, ARRAY(
         SELECT o.partition_id FROM queen.kafka_staged_offsets o

@@ -9,7 +9,7 @@ CREATE OR REPLACE FUNCTION queen.log_is_shared_queue_v1(p_queue text) RETURNS bo
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
-    v_tenant uuid := queen._tenant(NULL);
+    v_tenant uuid := queen._tenant(p_tenant_id => NULL);
     v_queue_id uuid := (SELECT q.id FROM queen._named_queue(v_tenant, p_queue) q);
 BEGIN
     RETURN NOT queen._is_hook(p_queue) AND (

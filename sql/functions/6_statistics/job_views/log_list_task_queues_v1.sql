@@ -9,7 +9,7 @@ CREATE OR REPLACE FUNCTION queen.log_list_task_queues_v1() RETURNS SETOF queen._
 LANGUAGE plpgsql STABLE SECURITY DEFINER ROWS 10
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
-    v_tenant uuid := queen._tenant(NULL);
+    v_tenant uuid := queen._tenant(p_tenant_id => NULL);
     v_now timestamptz := clock_timestamp();
 BEGIN
     RETURN QUERY

@@ -8,7 +8,7 @@ CREATE OR REPLACE FUNCTION queen.log_list_worker_status_v1() RETURNS SETOF queen
 LANGUAGE plpgsql STABLE SECURITY DEFINER ROWS 100
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
-    v_tenant uuid := queen._tenant(NULL);
+    v_tenant uuid := queen._tenant(p_tenant_id => NULL);
 BEGIN
     RETURN QUERY
     SELECT w.name::text, coalesce(t.running, 0), w.started_at, w.reported_at, coalesce(t.tasks, '{}'), w.id

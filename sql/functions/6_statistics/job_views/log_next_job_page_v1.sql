@@ -12,7 +12,7 @@ CREATE OR REPLACE FUNCTION queen.log_next_job_page_v1(
 LANGUAGE plpgsql STABLE SECURITY DEFINER ROWS 1
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
-    f queen._job_filter := queen._parse_job_filter(queen._tenant(NULL),
+    f queen._job_filter := queen._parse_job_filter(queen._tenant(p_tenant_id => NULL),
         jsonb_build_object('queue', p_queue, 'kind', 'task', 'state', p_state, 'excludePostponed', p_state = 'retrying'),
         '{scheduled,pending,running,retrying,dead_letter,canceled,completed}');
     r_from queen._job_run := (queen._parse_job_cursor('jobs', p_after)).start;

@@ -10,7 +10,7 @@ CREATE OR REPLACE FUNCTION queen.log_read_job_page_v1(p_part text, p_runs queen.
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
-    v_tenant uuid := queen._tenant(NULL);
+    v_tenant uuid := queen._tenant(p_tenant_id => NULL);
     v_queue_id uuid := (SELECT q.id FROM queen._named_queue(v_tenant, p_runs[1].queue) q);
     r queen._job_columns;
 BEGIN

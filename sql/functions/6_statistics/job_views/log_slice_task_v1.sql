@@ -12,7 +12,7 @@ RETURNS SETOF queen._job_slice
 LANGUAGE plpgsql STABLE SECURITY DEFINER ROWS 1
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
-    v_queue_id uuid := (SELECT q.id FROM queen._named_queue(queen._tenant(NULL), p_queue) q);
+    v_queue_id uuid := (SELECT q.id FROM queen._named_queue(queen._tenant(p_tenant_id => NULL), p_queue) q);
     v_size integer := 8 * least(greatest(p_previous, 1), 1000000);
     v_names text[] := ARRAY(
         SELECT p.name FROM queen.log_partitions p WHERE p.queue_id = v_queue_id AND p.name >= coalesce(p_first_partition COLLATE "C", '')

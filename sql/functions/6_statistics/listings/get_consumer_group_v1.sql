@@ -19,7 +19,7 @@ DECLARE
     v_abridged uuid[] := ARRAY(
         SELECT a.queue_id
         FROM (SELECT DISTINCT x.queue_id FROM queen.group_activity x WHERE x.consumer_group = p_group OFFSET 0) a
-        WHERE queen._lag_limit(a.queue_id, p_group, p_max_partitions, false) IS NOT NULL);
+        WHERE queen._lag_limit(a.queue_id, p_group, p_max_partitions, p_pending_only => false) IS NOT NULL);
 BEGIN
     PERFORM queen._check_name(p_group, 'consumerGroup');
     RETURN (

@@ -38,7 +38,7 @@ BEGIN
             'last_consumed_at', NULL), 'partial', s.queue_id = ANY (ARRAY(
                 SELECT l.queue_id FROM lags l GROUP BY l.queue_id
                 HAVING CASE WHEN count(*) >= least(p_max_partitions, queen._sample_size())
-                    THEN count(*) >= queen._lag_limit(l.queue_id, p_group, p_max_partitions, true) END)))
+                    THEN count(*) >= queen._lag_limit(l.queue_id, p_group, p_max_partitions, p_pending_only => true) END)))
             ORDER BY s.age DESC, s.consumer_group, s.queue COLLATE "C", s.partition COLLATE "C"), '[]')
         FROM lags s
         WHERE s.age >= p_min_lag_seconds);

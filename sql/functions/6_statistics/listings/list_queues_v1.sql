@@ -40,7 +40,7 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
         WHERE q.tenant_id = (SELECT queen._tenant(p_tenant_id)) AND q.deleted_at IS NULL AND p_cached IS NOT TRUE)) t (id) ON t.id = s.id
     LEFT JOIN queen._held_by(ARRAY(
         SELECT q FROM queen.queues q WHERE q.tenant_id = (SELECT queen._tenant(p_tenant_id)) AND q.deleted_at IS NULL),
-        false) h ON h.queue_id = s.id
+        p_current => false) h ON h.queue_id = s.id
 $$;
 COMMENT ON FUNCTION queen.list_queues_v1(uuid, boolean) IS
 'Returns all queues with their counts as JSON, newest first. pending includes messages being processed. These '

@@ -36,7 +36,7 @@ LANGUAGE sql STABLE AS $$
             (SELECT count(*) FROM queen.log_dlq d WHERE d.partition_id = b.partition_id) AS dead,
             (SELECT o.at FROM queen._oldest_pending_at(b.partition_id, b.log_start, b.next_offset) o
              WHERE b.pending > 0) AS oldest_at
-        FROM queen._backlog(p_queue_id, NULL) b
+        FROM queen._backlog(p_queue_id, p_group => NULL) b
         OFFSET 0
     ) p
     OFFSET 0

@@ -63,7 +63,7 @@ LANGUAGE sql STABLE AS $$
         SELECT u.pending, (SELECT x.at FROM queen._oldest_pending_at(h.id, h.log_start, n.at) x) AS since
         FROM (
             SELECT CASE WHEN g.open_groups = 0 OR p_group IS NOT NULL THEN o.open
-                ELSE queen._count_open_backlog(h.id, NULL, statement_timestamp()) END
+                ELSE queen._count_open_backlog(h.id, p_group => NULL, p_at => statement_timestamp()) END
             OFFSET 0
         ) a (open)
         CROSS JOIN LATERAL queen._unread(h.id, h.log_start, h.head_offset, h.removed_frames, g.lowest_cursor, a.open) u

@@ -23,8 +23,8 @@ BEGIN
             SELECT json_build_object('hits', d.blks_hit, 'reads', d.blks_read,
                 'hitRatio', round(d.blks_hit::numeric / nullif(d.blks_hit + d.blks_read, 0), 4))
             FROM pg_stat_database d WHERE d.datname = current_database()),
-        'tableCache', queen._cache_table(false),
-        'indexCache', queen._cache_table(true),
+        'tableCache', queen._cache_table(p_indexes => false),
+        'indexCache', queen._cache_table(p_indexes => true),
         'cacheSummary', (
             SELECT json_build_object('heapHits', coalesce(sum(t.heap_blks_hit), 0),
                 'heapReads', coalesce(sum(t.heap_blks_read), 0), 'indexHits', coalesce(sum(t.idx_blks_hit), 0),

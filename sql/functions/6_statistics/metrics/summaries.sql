@@ -7,7 +7,7 @@
 -- in which it has stopped.
 CREATE OR REPLACE FUNCTION queen._summarized_to() RETURNS timestamptz
 LANGUAGE sql STABLE AS $$
-    SELECT coalesce(p.return_to, p.scanned_to) FROM queen._maintenance_position('merge_hours', NULL) p
+    SELECT coalesce(p.return_to, p.scanned_to) FROM queen._maintenance_position('merge_hours', p_queue_id => NULL) p
 $$;
 
 -- Returns where a series of metrics starts that is requested from p_from on.
@@ -34,13 +34,14 @@ CREATE OR REPLACE FUNCTION queen._summarize_hours(p_task text, p_before timestam
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_end timestamptz := queen._bucket(p_before, 60);
-    v_hour timestamptz := (SELECT p.scanned_to FROM queen._maintenance_position(p_task, NULL) p);
+    v_hour timestamptz := (SELECT p.scanned_to FROM queen._maintenance_position(p_task, p_queue_id => NULL) p);
     v_rows integer := 0;
 BEGIN
     IF v_hour = v_end THEN
         RETURN true;
     END IF;
-    PERFORM queen._store_maintenance_position(p_task, NULL, '', v_hour); -- keeps out a concurrent call
+    PERFORM queen._store_maintenance_position(p_task, p_queue_id => NULL, p_settings => '',
+        p_scanned_to => v_hour); -- keeps out a concurrent call
     FOR i IN 1..200 LOOP
         v_hour := queen._bucket(least(v_end,
             (SELECT min(m.bucket_time) FROM queen.queue_lag_metrics m WHERE m.bucket_time >= v_hour),
@@ -60,7 +61,7 @@ BEGIN
         v_hour := v_hour + interval '1 hour';
         EXIT WHEN v_rows >= p_max_rows;
     END LOOP;
-    PERFORM queen._store_maintenance_position(p_task, NULL, '', v_hour,
+    PERFORM queen._store_maintenance_position(p_task, p_queue_id => NULL, p_settings => '', p_scanned_to => v_hour,
         p_return_to => CASE WHEN v_hour < v_end THEN v_hour + interval '1 hour' END);
     RETURN v_hour = v_end;
 END $$;

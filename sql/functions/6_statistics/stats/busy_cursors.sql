@@ -17,7 +17,7 @@ BEGIN
     WHERE p.queue_id = ANY (r_queues.whole) AND (x.lease_expires_at > p_now OR x.next_due IS NOT NULL)
     UNION ALL
     SELECT x.* FROM unnest(r_queues.ranged) q (id)
-    CROSS JOIN LATERAL queen._leased_cursors(q.id, NULL, p_now) x
+    CROSS JOIN LATERAL queen._leased_cursors(q.id, p_group => NULL, p_now => p_now) x
     WHERE (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = x.partition_id) = q.id;
 END $$;
 
@@ -38,7 +38,8 @@ DECLARE
 BEGIN
     RETURN QUERY
     SELECT x.* FROM queen.log_partitions p JOIN queen.log_consumers x ON x.partition_id = p.id
-    WHERE p.queue_id = ANY (r_queues.whole) AND queen._why_stuck(NULL, NULL, NULL, x.attempt_count, NULL) IS NOT NULL;
+    WHERE p.queue_id = ANY (r_queues.whole) AND queen._why_stuck(p_lease_expires_at => NULL, p_timed_out => NULL, p_stalled_since => NULL,
+        p_deliveries => x.attempt_count, p_at => NULL) IS NOT NULL;
     PERFORM set_config('enable_seqscan', 'off', true);
     RETURN QUERY
     SELECT c.*
@@ -51,11 +52,12 @@ BEGIN
         -- Sort first, so that only the partitions of the first cursors are looked up.
         SELECT f.partition_id, f.consumer_group
         FROM (
-            SELECT k.* FROM queen._scanned_ranges(q.id, NULL) r
+            SELECT k.* FROM queen._scanned_ranges(q.id, p_group => NULL) r
             CROSS JOIN LATERAL (
                 SELECT x.partition_id, x.consumer_group, x.attempt_offset, x.attempt_count FROM queen.log_consumers x
                 WHERE x.partition_id >= r.first_id AND x.partition_id < r.next_id AND x.attempt_offset > x.committed
-                  AND queen._why_stuck(NULL, NULL, NULL, x.attempt_count, NULL) IS NOT NULL
+                  AND queen._why_stuck(p_lease_expires_at => NULL, p_timed_out => NULL, p_stalled_since => NULL,
+                      p_deliveries => x.attempt_count, p_at => NULL) IS NOT NULL
                   AND x.consumer_group <> ALL (paused.groups)
                 OFFSET 0
             ) k

@@ -122,7 +122,7 @@ LANGUAGE sql STABLE AS $$
             -- Groups can have different messages open, so the one with the most need not have all that are pending.
             CASE WHEN count(*) FILTER (WHERE b.counts) > 1 AND max(b.open) FILTER (WHERE b.counts) > 0
                 THEN max(b.lag - coalesce(b.open, 0)) FILTER (WHERE b.counts)
-                    + (queen._count_open_backlog(b.id, NULL, p_at)).pending
+                    + (queen._count_open_backlog(b.id, p_group => NULL, p_at => p_at)).pending
                 ELSE max(b.lag) FILTER (WHERE b.counts) END AS pending,
             sum(b.leased) AS leased, max(b.dead) AS dead, max(b.total) AS total
         FROM (

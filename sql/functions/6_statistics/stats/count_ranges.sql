@@ -14,7 +14,8 @@ DECLARE
     r queen.counted_ranges;
     v_leases bigint;
 BEGIN
-    SELECT * INTO r_counted FROM queen._count_queues(ARRAY[p_queue_id], true, p_at, p_first_id, p_next_id);
+    SELECT * INTO r_counted FROM queen._count_queues(ARRAY[p_queue_id], p_scan => true, p_at => p_at, p_first_id => p_first_id,
+        p_next_id => p_next_id);
     r_counts := r_counted.queues[1];
     r.queue_id := p_queue_id;
     r.first_id := p_first_id;

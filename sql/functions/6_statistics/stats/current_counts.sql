@@ -27,7 +27,7 @@ BEGIN
     INTO v_rows
     FROM queen.stats s WHERE s.queue_id = ANY (p_queue_ids);
     IF v_rows < 1000 THEN -- so few lookups cost less than planning
-        RETURN QUERY SELECT c.queues, c.groups FROM queen._count_queues(p_queue_ids, false, p_at) c;
+        RETURN QUERY SELECT c.queues, c.groups FROM queen._count_queues(p_queue_ids, p_scan => false, p_at => p_at) c;
         RETURN;
     END IF;
     PERFORM set_config('plan_cache_mode', 'force_custom_plan', true), set_config('enable_seqscan', 'on', true);

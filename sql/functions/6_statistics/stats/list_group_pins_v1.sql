@@ -36,7 +36,7 @@ BEGIN
             SELECT * FROM (
                 SELECT h.consumer_group COLLATE "C", h.partitions, h.messages, h.since, h.holds_back,
                     queen._time_rank(h.since) AS rank
-                FROM queen._group_holds(ARRAY[r_queue], false) h
+                FROM queen._group_holds(ARRAY[r_queue], p_current => false) h
             ) c
             WHERE p_after IS NULL OR (c.rank, c.consumer_group) > (r_after.rank, r_after.name)
             ORDER BY c.rank, c.consumer_group

@@ -73,7 +73,7 @@ BEGIN
                     FILTER (WHERE x.lag > 0) AS slowest
             FROM queen.group_stats x WHERE x.queue_id = q.id
         ) g
-        LEFT JOIN queen._held_by(ARRAY(SELECT p.queue FROM page p), false) h ON h.queue_id = q.id);
+        LEFT JOIN queen._held_by(ARRAY(SELECT p.queue FROM page p), p_current => false) h ON h.queue_id = q.id);
 END $$;
 COMMENT ON FUNCTION queen.list_queue_stats_v1(text, text, text, integer, text, uuid) IS
 'Returns a page of queues with their counts from the last statistics refresh. p_search matches part of the name in '

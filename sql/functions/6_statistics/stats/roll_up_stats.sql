@@ -15,10 +15,10 @@ DECLARE
             || coalesce(bit_xor(hashtextextended(q.task, uuid_hash_extended(q.id, 2))), 0)
         FROM queen.queues q WHERE q.deleted_at IS NULL);
     v_all boolean := p_counted
-        OR (SELECT s.scanned_to = '-infinity' FROM queen._maintenance_position('labels', NULL, v_labels) s);
+        OR (SELECT s.scanned_to = '-infinity' FROM queen._maintenance_position('labels', p_queue_id => NULL, p_settings => v_labels) s);
 BEGIN
     IF v_all THEN
-        PERFORM queen._store_maintenance_position('labels', NULL, v_labels, p_at);
+        PERFORM queen._store_maintenance_position('labels', p_queue_id => NULL, p_settings => v_labels, p_scanned_to => p_at);
     END IF;
     WITH one AS NOT MATERIALIZED (
         SELECT s.*, q.namespace, q.task

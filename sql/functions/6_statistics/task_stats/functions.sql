@@ -20,7 +20,8 @@ LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN (
         SELECT jsonb_object_agg(n.at, n.name)
-        FROM (SELECT p.at, queen._django_task(p.payload) AS name FROM queen._job_payloads(p_partition_id, 0, NULL, NULL, p_offsets) p OFFSET 0) n
+        FROM (SELECT p.at, queen._django_task(p.payload) AS name FROM queen._job_payloads(p_partition_id, 0, p_group => NULL,
+            p_state => NULL, p_offsets => p_offsets) p OFFSET 0) n
         WHERE n.name COLLATE "C" ~ '^[^-@/: .]+([.][^-@/: .]+)+$');
 END $$;
 

@@ -29,7 +29,7 @@ BEGIN
         WHERE d.tenant_id = r_queue.tenant_id AND d.queue = r_queue.name AND d.queue_id = r_queue.id AND NOT d.created_queue
         RETURNING d.definition INTO v_definition;
         IF FOUND AND r_queue.records_completions THEN
-            PERFORM queen._first_definition(r_queue, v_definition, true);
+            PERFORM queen._first_definition(r_queue, v_definition, p_owns => true);
         END IF;
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);
@@ -61,7 +61,8 @@ CREATE OR REPLACE FUNCTION queen._kind_change(r_queue queen.queues, p_changes bo
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_group text := coalesce(queen._task_group(r_queue.id), '__QUEUE_MODE__');
-    v_unfinished json := queen._preview_seek(r_queue.id, v_group, NULL, NULL, NULL); -- what a seek to the end would skip
+    v_unfinished json := queen._preview_seek(r_queue.id, v_group, p_since => NULL, p_partition => NULL,
+        p_offset => NULL); -- what a seek to the end would skip
 BEGIN
     RETURN json_build_object(
         'queue', r_queue.name,
@@ -71,7 +72,7 @@ BEGIN
         'consumerGroup', v_group,
         'jobs', coalesce((v_unfinished ->> 'skipped')::bigint, 0),
         'approximate', v_unfinished -> 'partial' IS NOT NULL,
-        'timers', queen.count_timers_v1(r_queue.name, NULL, r_queue.tenant_id),
+        'timers', queen.count_timers_v1(r_queue.name, p_prefix => NULL, p_tenant_id => r_queue.tenant_id),
         'schedules', (SELECT count(*) FROM queen.schedules s WHERE s.tenant_id = r_queue.tenant_id AND s.queue = r_queue.name),
         'otherGroups', ARRAY(
             SELECT DISTINCT m.consumer_group COLLATE "C" FROM queen.consumer_groups_metadata m

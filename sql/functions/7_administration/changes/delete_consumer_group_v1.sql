@@ -58,7 +58,7 @@ BEGIN
         SELECT q.id FROM queen._named_queue(v_tenant, p_queue) q
         WHERE (queen._stored_subscription(q.id, p_group)).id IS NOT NULL
            OR EXISTS (SELECT FROM queen.group_activity a WHERE a.queue_id = q.id AND a.consumer_group = p_group)
-           OR p_in_steps AND queen._needs_steps(q.id, NULL) OR queen._has_reset(q.id, p_group)
+           OR p_in_steps AND queen._needs_steps(q.id, p_since => NULL) OR queen._has_reset(q.id, p_group)
            OR (SELECT true FROM queen._partition_states(p_group) s WHERE s.queue_id = q.id AND s.committed IS NOT NULL LIMIT 1)
         ORDER BY 1);
     PERFORM queen._require_no_feed(v_queue_ids, p_group);
@@ -67,8 +67,8 @@ BEGIN
         pg_advisory_xact_lock(queen._cursors_lock(u.id, p_group))
     FROM unnest(v_queue_ids) u (id)
     WHERE p_queue IS NOT NULL;
-    v_large_ids := ARRAY(SELECT u.id FROM unnest(v_queue_ids) u (id) WHERE p_in_steps AND queen._needs_steps(u.id, NULL));
-    PERFORM CASE WHEN u.id = ANY (v_large_ids) THEN queen._begin_reset(u.id, p_group, NULL, v_mark)
+    v_large_ids := ARRAY(SELECT u.id FROM unnest(v_queue_ids) u (id) WHERE p_in_steps AND queen._needs_steps(u.id, p_since => NULL));
+    PERFORM CASE WHEN u.id = ANY (v_large_ids) THEN queen._begin_reset(u.id, p_group, p_since => NULL, p_mark => v_mark)
         ELSE queen._end_reset(u.id, p_group) END
     FROM unnest(v_queue_ids) u (id);
     v_subscription_ids := ARRAY(

@@ -62,5 +62,5 @@ BEGIN
     SELECT array_agg(d.hash) INTO v_hashes FROM deleted d
     WHERE (SELECT true FROM queen.job_journal e WHERE e.partition_id = queen._timer_place() AND e."offset" = d.hash LIMIT 1)
        OR (SELECT true FROM queen._watchers(queen._timer_place(), d.hash, d.hash) LIMIT 1);
-    PERFORM queen._follow_ended_timer(h, NULL) FROM unnest(v_hashes) h;
+    PERFORM queen._follow_ended_timer(h, r_letter => NULL) FROM unnest(v_hashes) h;
 END $$;

@@ -17,7 +17,7 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();
     v_tenant uuid := queen._tenant(p_tenant_id);
-    v_group text := queen._group_or_default(NULL, p_queue, v_tenant);
+    v_group text := queen._group_or_default(p_group => NULL, p_queue => p_queue, p_tenant_id => v_tenant);
     r_queue queen.queues;
     v_result json;
 BEGIN
@@ -34,8 +34,9 @@ BEGIN
     IF r_queue.kind = 'task' AND p_dry_run IS NOT TRUE THEN
         UPDATE queen.queues q SET kind = 'log', records_completions = false, awaits_task = false WHERE q.id = r_queue.id;
         DELETE FROM queen.queue_definitions d WHERE d.tenant_id = v_tenant AND d.queue = r_queue.name;
-        PERFORM queen._apply_task_schedules(r_queue, NULL), queen._forget_expiries(r_queue.id);
-        PERFORM queen.delete_consumer_group_v1(v_result ->> 'consumerGroup', r_queue.name, true, v_tenant);
+        PERFORM queen._apply_task_schedules(r_queue, p_schedules => NULL), queen._forget_expiries(r_queue.id);
+        PERFORM queen.delete_consumer_group_v1(v_result ->> 'consumerGroup', r_queue.name, p_delete_metadata => true,
+            p_tenant_id => v_tenant);
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN v_result;

@@ -12,7 +12,7 @@ BEGIN
         last_end_at = CASE WHEN l.last_end_at > p_now THEN p_now ELSE l.last_end_at END
     WHERE greatest(l.last_start_at, l.last_end_at) > p_now
        OR l.next_due_at > p_now + queen._maintenance_period(l.period_ms) + interval '5 minutes'
-       OR l.lease_until > p_now + queen._maintenance_lease_ms(l.period_ms, false) * interval '1 ms';
+       OR l.lease_until > p_now + queen._maintenance_lease_ms(l.period_ms, p_renews => false) * interval '1 ms';
 END $$;
 
 /*

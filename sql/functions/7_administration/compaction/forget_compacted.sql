@@ -20,7 +20,7 @@ BEGIN
         UNION ALL SELECT FROM queen.log_redrives x WHERE x.partition_id = p_partition_id) THEN
         RETURN;
     END IF;
-    PERFORM queen._delete_outputs(array_agg(p_partition_id), array_agg(lower(u)), array_agg(upper(u)), NULL, NULL)
+    PERFORM queen._delete_outputs(array_agg(p_partition_id), array_agg(lower(u)), array_agg(upper(u)), p_group => NULL, p_max => NULL)
     FROM unnest(queen._unneeded_outputs(p_partition_id, p_offsets)) u;
     FOR r IN SELECT lower(gap) AS first, upper(gap) AS below FROM unnest(p_offsets) gap LOOP
         DELETE FROM queen.log_cancellations d WHERE d.ctid = ANY (ARRAY(

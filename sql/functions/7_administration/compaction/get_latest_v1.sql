@@ -25,7 +25,7 @@ BEGIN
     IF p_key IS NULL THEN
         PERFORM queen._raise('QN400', 'key must not be null', 'key');
     END IF;
-    PERFORM queen._check_items(NULL, ARRAY[p_key]);
+    PERFORM queen._check_items(p_ids => NULL, p_keys => ARRAY[p_key]);
     r_queue := queen._find_queue(p_queue, queen._tenant(p_tenant_id));
     IF r_queue.cleanup_policy = 'delete' THEN
         PERFORM queen._raise('QN409', 'the queue keeps no latest value of a key: its cleanupPolicy is delete', 'queue');
@@ -50,7 +50,7 @@ BEGIN
            m.key, r_seg.created_at
     FROM queen._messages(r_seg.id_base, r_seg.message_ids, r_seg.base_offset,
         r_seg.base_offset + v_pos - 1, r_seg.payloads[v_pos : v_pos], r_seg.transaction_ids[v_pos : v_pos],
-        r_seg.keys[v_pos : v_pos], r_seg.offsets[v_pos : v_pos], NULL) m;
+        r_seg.keys[v_pos : v_pos], r_seg.offsets[v_pos : v_pos], p_headers => NULL) m;
 END $$;
 COMMENT ON FUNCTION queen.get_latest_v1(text, text, text, uuid) IS
 'Returns the newest message of a key in a compacted queue, or no row if the key is missing or deleted. A message with '

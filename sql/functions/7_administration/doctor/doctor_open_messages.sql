@@ -16,7 +16,7 @@ LANGUAGE sql VOLATILE AS $$
         -- A seek would also repeat the later messages that are finished. nack_v1 acts only for the session's tenant.
         WHEN (s.queue).tenant_id = queen._current_tenant()
             THEN format('SELECT * FROM queen.nack_v1(%L, %L, %L, %L, ''retry'');', s.partition_id, ARRAY(
-                SELECT (SELECT m.transaction_id FROM queen._message_at(s.queue, s.partition_id, s.partition, o, NULL) m)
+                SELECT (SELECT m.transaction_id FROM queen._message_at(s.queue, s.partition_id, s.partition, o, p_group => NULL) m)
                 FROM unnest(s.offsets) o), s.lease_id, s.consumer_group)
         ELSE format('SELECT * FROM queen.log_ack_upto_v1(%L, %L, %L, ''{%s}'', p_ok => false);', ARRAY[s.partition_id],
             ARRAY[s.consumer_group], ARRAY[s.lease_id], s.offsets[cardinality(s.offsets)]) END

@@ -63,7 +63,7 @@ SET work_mem = '32MB' AS $$
       AND queen._restriction(g.id, g.consumer_group) IS NULL AND NOT queen._is_task_group(g.id, g.consumer_group)
       -- A group that has been idle for longer than groupIdleSeconds no longer delays retention.
       AND NOT (g.group_idle_seconds > 0
-          AND queen._is_idle(g.id, g.consumer_group, clock_timestamp() - g.group_idle_seconds * interval '1 s', true))
+          AND queen._is_idle(g.id, g.consumer_group, clock_timestamp() - g.group_idle_seconds * interval '1 s', p_no_lock => true))
 $$;
 
 -- Reports retention that is configured but disabled, overdue, or blocked by a timestamp in the future. It reads only the

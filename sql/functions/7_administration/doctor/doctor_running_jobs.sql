@@ -13,7 +13,7 @@ LANGUAGE sql VOLATILE AS $$
         h.statements
     FROM queen.group_controls c
     JOIN queen.queues q ON q.id = c.queue_id
-    CROSS JOIN LATERAL queen._describe_hung_jobs(q, c.consumer_group, NULL) h
+    CROSS JOIN LATERAL queen._describe_hung_jobs(q, c.consumer_group, p_partition_id => NULL) h
     WHERE c.max_concurrency IS NOT NULL AND q.deleted_at IS NULL AND (p_tenant_id IS NULL OR q.tenant_id = p_tenant_id)
     LIMIT 100
 $$;

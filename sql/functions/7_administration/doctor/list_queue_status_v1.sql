@@ -30,7 +30,7 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
     ) s ON s.queue_id = q.id
     CROSS JOIN LATERAL queen._count_arrivals(q.id) arrived
     LEFT JOIN queen.stats c ON c.stat_type = 'queue' AND c.stat_key = q.id::text COLLATE "C"
-    LEFT JOIN queen._held_by(ARRAY(SELECT x.queue FROM chosen x), true) h ON h.queue_id = q.id
+    LEFT JOIN queen._held_by(ARRAY(SELECT x.queue FROM chosen x), p_current => true) h ON h.queue_id = q.id
     ORDER BY q.name
 $$;
 COMMENT ON FUNCTION queen.list_queue_status_v1(text, uuid) IS

@@ -41,7 +41,7 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
         SELECT t.*, (
             SELECT p.oldest_live_at FROM queen.log_partitions p WHERE p.queue_id = q.id AND p.oldest_live_at IS NOT NULL
             ORDER BY p.oldest_live_at LIMIT 1) AS oldest_at
-        FROM queen._queue_totals(q.id, true) t OFFSET 0
+        FROM queen._queue_totals(q.id, p_with_size => true) t OFFSET 0
     ) s
     LEFT JOIN (
         SELECT p.queue_id, count(*) AS partitions FROM queen.log_partitions p WHERE p.reclaimed_to < p.log_start

@@ -18,7 +18,7 @@ LANGUAGE sql VOLATILE AS $$
         (SELECT s.bytes FROM queen._partition_size(h.id, h.log_start, h.head_cum, h.removed_bytes) s),
         queen._last_write(h.last_write_at, h.head_stamp), h.settled, h.created_at, q.id, h.id
     FROM queen.queues q
-    CROSS JOIN LATERAL queen._backlog(q.id, NULL) b
+    CROSS JOIN LATERAL queen._backlog(q.id, p_group => NULL) b
     CROSS JOIN LATERAL (SELECT x.* FROM queen.partition_head x WHERE x.id = b.partition_id OFFSET 0) h
     CROSS JOIN LATERAL (SELECT count(*) AS dead FROM queen.log_dlq l WHERE l.partition_id = h.id) d
     CROSS JOIN LATERAL (

@@ -85,10 +85,10 @@ BEGIN
             EXIT WHEN v_done;
         END LOOP;
     END LOOP;
-    PERFORM queen.log_register_task_v1('stats_refresh', 10000, true),
-        queen.log_register_task_v1('retained_bytes', 600000, true);
+    PERFORM queen.log_register_task_v1('stats_refresh', 10000, p_keep => true),
+        queen.log_register_task_v1('retained_bytes', 600000, p_keep => true);
     -- Statistics are refreshed on every call. Sizes are measured only when due, because that reads segment rows.
-    SELECT c.fence INTO v_fence FROM queen.log_claim_task_v1('stats_refresh', v_holder, true) c;
+    SELECT c.fence INTO v_fence FROM queen.log_claim_task_v1('stats_refresh', v_holder, p_force => true) c;
     COMMIT;
     IF v_fence IS NOT NULL THEN
         BEGIN
@@ -96,7 +96,7 @@ BEGIN
         EXCEPTION WHEN OTHERS THEN
             RAISE WARNING 'counting queues failed: %', sqlerrm; -- continue with the other tasks
         END;
-        PERFORM queen.log_release_task_v1('stats_refresh', v_fence, true);
+        PERFORM queen.log_release_task_v1('stats_refresh', v_fence, p_succeeded => true);
         COMMIT;
     END IF;
     SELECT c.fence INTO v_fence FROM queen.log_claim_task_v1('retained_bytes', v_holder) c;
@@ -107,7 +107,7 @@ BEGIN
         EXCEPTION WHEN OTHERS THEN
             RAISE WARNING 'measuring queues failed: %', sqlerrm; -- continue with the other tasks
         END;
-        PERFORM queen.log_release_task_v1('retained_bytes', v_fence, true);
+        PERFORM queen.log_release_task_v1('retained_bytes', v_fence, p_succeeded => true);
         COMMIT;
     END IF;
     -- The first pass waits for no lock. The second returns to the locked partitions, until a wait fails.
@@ -134,7 +134,7 @@ BEGIN
         v_ids := ARRAY(SELECT i FROM pg_catalog.unnest(v_locked) i ORDER BY pg_catalog.random());
     END LOOP;
     -- Retention finds due partitions by their watermarks, so these are repaired first.
-    PERFORM queen.log_register_task_v1('retention_watermark', 86400000, true);
+    PERFORM queen.log_register_task_v1('retention_watermark', 86400000, p_keep => true);
     SELECT c.fence INTO v_fence FROM queen.log_claim_task_v1('retention_watermark', v_holder) c;
     COMMIT;
     IF v_fence IS NOT NULL THEN
@@ -154,8 +154,8 @@ BEGIN
         COMMIT;
     END IF;
     -- The claim allows one retention run at a time across servers and sessions. It expires if this session dies.
-    PERFORM queen.log_register_task_v1('retention', 5000, true);
-    SELECT c.fence INTO v_fence FROM queen.log_claim_task_v1('retention', v_holder, true) c;
+    PERFORM queen.log_register_task_v1('retention', 5000, p_keep => true);
+    SELECT c.fence INTO v_fence FROM queen.log_claim_task_v1('retention', v_holder, p_force => true) c;
     COMMIT;
     IF v_fence IS NULL THEN
         RAISE NOTICE 'retention is running elsewhere, or paused: see queen.maintenance_leases';
@@ -226,7 +226,7 @@ BEGIN
     END LOOP;
     PERFORM queen.log_repair_searches_step_v1(150); -- a server checks 1,500 once a minute
     COMMIT;
-    PERFORM queen.log_release_task_v1('retention', v_fence, true);
+    PERFORM queen.log_release_task_v1('retention', v_fence, p_succeeded => true);
     COMMIT;
 END $$;
 COMMENT ON PROCEDURE queen.run_maintenance_v1(integer, integer) IS

@@ -28,7 +28,7 @@ BEGIN
     SELECT r.total + a.messages, r.pending + a.messages, r.size_bytes + a.bytes INTO r.total, r.pending, r.size_bytes
     FROM queen._count_arrivals(r_queue.id) a;
     IF r_queue.kind = 'task' THEN
-        v_jobs := queen.count_jobs_v1(p_queue, NULL, r_queue.tenant_id);
+        v_jobs := queen.count_jobs_v1(p_queue, p_group => NULL, p_tenant_id => r_queue.tenant_id);
     END IF;
     IF to_regnamespace('queen_streams') IS NOT NULL THEN
         SELECT count(*) INTO v_state_keys FROM queen_streams.queries q JOIN queen_streams.state s ON s.query_id = q.id
@@ -45,7 +45,8 @@ BEGIN
         'unfinishedJobs', (
             SELECT coalesce(sum(j.value::bigint), 0) FROM jsonb_each(v_jobs) j WHERE j.key IN ('pending', 'running', 'retrying')),
         'deadLetters', (SELECT count(*) FROM queen.log_dlq d WHERE d.queue_id = r_queue.id),
-        'timers', coalesce((v_jobs -> 'scheduled')::bigint, queen.count_timers_v1(p_queue, NULL, r_queue.tenant_id)),
+        'timers', coalesce((v_jobs -> 'scheduled')::bigint, queen.count_timers_v1(p_queue, p_prefix => NULL,
+            p_tenant_id => r_queue.tenant_id)),
         'schedules', (SELECT count(*) FROM queen.schedules s WHERE s.tenant_id = r_queue.tenant_id AND s.queue = r_queue.name),
         'streamStateKeys', v_state_keys,
         'unarchived', queen._count_unarchived(r_queue),

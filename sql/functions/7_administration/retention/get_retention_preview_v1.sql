@@ -56,11 +56,12 @@ BEGIN
                     SELECT e.id, e.name, e.place, NULL AS kind, NULL::queen.retention_cut_row AS cut FROM examined e
                     UNION ALL
                     SELECT y.partition_id, NULL, NULL, 'rules', y.cut
-                    FROM queen._retention_cuts(ARRAY(SELECT e.id FROM examined e), r_rules, 'retention', v_rows, NULL, true) y
+                    FROM queen._retention_cuts(ARRAY(SELECT e.id FROM examined e), r_rules, 'retention', v_rows, p_max_jobs => NULL,
+                        p_no_lock => true) y
                     UNION ALL
                     SELECT y.partition_id, NULL, NULL, 'eviction', y.cut
                     FROM queen._retention_cuts(ARRAY(SELECT e.id FROM examined e WHERE r_rules.evict_before IS NOT NULL),
-                        queen._eviction_rules(r_rules), 'max_wait_time_eviction', v_rows, NULL, true) y
+                        queen._eviction_rules(r_rules), 'max_wait_time_eviction', v_rows, p_max_jobs => NULL, p_no_lock => true) y
                 ) x
                 GROUP BY x.id ORDER BY min(x.place)
             ) l
@@ -70,7 +71,7 @@ BEGIN
             SELECT count(*) FILTER (WHERE h.hash_rows > 0) AS partitions, coalesce(sum(h.hash_rows), 0)::bigint AS rows,
                    coalesce(bool_or(h.hash_rows >= v_rows), false) AS clipped
             FROM (SELECT * FROM due LIMIT v_parts) l
-            CROSS JOIN LATERAL queen._expired_hashes(l.id, l.txns_start, r_rules.hashes_before, v_rows, NULL) h
+            CROSS JOIN LATERAL queen._expired_hashes(l.id, l.txns_start, r_rules.hashes_before, v_rows, p_max_hashed => NULL) h
             WHERE l.oldest_txn_at < r_rules.hashes_before
         ),
         other AS MATERIALIZED (

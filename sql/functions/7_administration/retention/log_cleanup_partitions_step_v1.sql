@@ -112,7 +112,7 @@ DECLARE
     v_ids uuid[];
     v_times timestamptz[];
 BEGIN
-    SELECT * INTO r_at FROM queen._maintenance_position('partition_cleanup', NULL);
+    SELECT * INTO r_at FROM queen._maintenance_position('partition_cleanup', p_queue_id => NULL);
     SELECT array_agg(e.id ORDER BY e.last_write_at, e.id), array_agg(e.last_write_at ORDER BY e.last_write_at, e.id)
     INTO v_ids, v_times
     FROM (
@@ -122,8 +122,9 @@ BEGIN
         ORDER BY p.last_write_at, p.id
         LIMIT p_max_rows
     ) e;
-    PERFORM queen._store_maintenance_position('partition_cleanup', NULL, '', coalesce(v_times[p_max_rows], '-infinity'),
-        v_ids[p_max_rows]);
+    PERFORM queen._store_maintenance_position('partition_cleanup', p_queue_id => NULL, p_settings => '',
+        p_scanned_to => coalesce(v_times[p_max_rows], '-infinity'),
+        p_scanned_id => v_ids[p_max_rows]);
     RETURN coalesce(v_ids, '{}');
 END $$;
 

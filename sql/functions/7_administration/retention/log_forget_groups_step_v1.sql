@@ -60,7 +60,8 @@ BEGIN
         WHERE x.deleted_at < now() - interval '1 hour' AND NOT queen._has_reset(x.queue_id, x.consumer_group)
         FOR UPDATE SKIP LOCKED));
     r_out.done := greatest(queen._kafka_sweep_transactions(v_rows), queen._forget_producers(v_rows),
-        queen._kafka_sweep(NULL, v_rows), queen._forget_definitions(v_rows), queen._forget_canceled_timers(v_rows),
+        queen._kafka_sweep(p_tenant_id => NULL,
+            p_max_groups => v_rows), queen._forget_definitions(v_rows), queen._forget_canceled_timers(v_rows),
         queen._forget_workers(v_rows), queen._forget_unique_keys(v_rows), queen._forget_job_ids(v_rows),
         queen._forget_holds(v_rows), r_out.worked) < v_rows;
     RETURN NEXT r_out;

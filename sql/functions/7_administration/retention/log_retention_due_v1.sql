@@ -136,7 +136,7 @@ BEGIN
     ORDER BY d.phase, d.oldest;
     GET DIAGNOSTICS v_listed = ROW_COUNT;
     IF v_resume AND v_listed >= v_max THEN
-        PERFORM queen._store_maintenance_position('retention', NULL, '', '-infinity');
+        PERFORM queen._store_maintenance_position('retention', p_queue_id => NULL, p_settings => '', p_scanned_to => '-infinity');
     END IF;
 EXCEPTION WHEN disk_full THEN
     IF NOT v_resume THEN

@@ -19,7 +19,7 @@ BEGIN
         RETURN p_max;
     END IF;
     -- A compaction step holds this row while it indexes keys.
-    PERFORM queen._delete_rows_of(p_ids, 'queen.log_compaction', NULL);
+    PERFORM queen._delete_rows_of(p_ids, 'queen.log_compaction', p_max => NULL);
     v_ids := queen._without_rows_in(p_ids, '{queen.log_compaction}');
     v_left := v_left - queen._delete_rows_of(v_ids, 'queen.log_keys', v_left);
     v_left := v_left - queen._delete_rows_of(v_ids, 'queen.log_dirty', v_left);
@@ -27,7 +27,7 @@ BEGIN
     -- A cursor would take all its open messages with it, however many there are.
     v_left := v_left - queen._reclaim_open_messages(v_ids, v_left);
     -- _delete_cursors has no limit on outcomes, and would miss one whose cursor an earlier release has deleted.
-    v_left := v_left - queen._forget_jobs(v_ids, NULL, NULL, v_left);
+    v_left := v_left - queen._forget_jobs(v_ids, p_from => NULL, p_below => NULL, p_max => v_left);
     v_left := v_left - queen._delete_rows_of(v_ids, 'queen.log_outcomes', v_left);
     IF v_left <= 0 THEN
         RETURN p_max;
@@ -45,7 +45,8 @@ BEGIN
     v_ids := queen._without_rows_in(v_ids, '{queen.log_consumers}');
     v_left := v_left - queen._delete_rows_of(v_ids, 'queen.log_dlq', v_left);
     v_left := v_left - queen._delete_rows_of(v_ids, 'queen_streams.state', v_left);
-    v_left := v_left - queen._forget_jobs(v_ids, NULL, NULL, greatest(v_left, 0)); -- what the dead letters have kept
+    v_left := v_left - queen._forget_jobs(v_ids, p_from => NULL, p_below => NULL,
+        p_max => greatest(v_left, 0)); -- what the dead letters have kept
     IF v_left <= 0 THEN
         RETURN p_max;
     END IF;

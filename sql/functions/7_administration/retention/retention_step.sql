@@ -53,7 +53,8 @@ BEGIN
         p_archive_before
     INTO r_rules.queue_id, r_rules.age_before, r_rules.completed_before, r_rules.max_bytes, r_rules.max_messages,
         r_rules.idle_groups, r_rules.idle_before, r_rules.archive_before;
-    r_cuts := ARRAY(SELECT c.cut FROM queen._retention_cuts(ARRAY[p_partition_id], r_rules, p_age_rule, v_rows, c_max_jobs, false) c);
+    r_cuts := ARRAY(SELECT c.cut FROM queen._retention_cuts(ARRAY[p_partition_id], r_rules, p_age_rule, v_rows, c_max_jobs,
+        p_no_lock => false) c);
     r_out.log_start := r_part.log_start;
     IF r_cuts <> '{}' AND queen._keep_passed_positions(p_partition_id, r_part.queue_id, r_cuts[cardinality(r_cuts)].boundary) THEN
         PERFORM queen._apply_cuts(r_part.queue_id, array_fill(p_partition_id, ARRAY[cardinality(r_cuts)]), r_cuts, p_delete => false);

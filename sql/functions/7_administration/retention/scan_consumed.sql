@@ -67,7 +67,8 @@ BEGIN
                       AND k.consumer_group <> ALL (coalesce(r_queue.idle_groups, '{}'))
                     LIMIT 1) THEN false
                     ELSE (SELECT f.end_offset <= u.upto
-                          FROM queen._consumed_to(p.id, r_queue.queue_id, r_queue.idle_groups, r_queue.idle_before, true) u) END
+                          FROM queen._consumed_to(p.id, r_queue.queue_id, r_queue.idle_groups, r_queue.idle_before,
+                              p_no_lock => true) u) END
                 OFFSET 0
             ) c (is_consumed)
             WHERE p.queue_id = r_queue.queue_id AND p.oldest_live_at >= r_queue.scan_from AND p.oldest_live_at < r_queue.scan_before

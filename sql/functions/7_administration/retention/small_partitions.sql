@@ -33,7 +33,7 @@ BEGIN
         SELECT x.partition_id, x.cut, NOT bool_or((x.cut).clipped) OVER w AND sum((x.cut).frames) OVER w <= c_max_frames
             AND sum((x.cut).bytes) OVER w <= c_max_bytes AS is_small, max((x.cut).boundary) OVER w AS boundary
         FROM queen._retention_cuts(ARRAY(SELECT unnest(p_partition_ids) EXCEPT SELECT unnest(v_large)), r_rules, p_age_rule,
-            least(p_max_rows, c_max_frames), c_max_frames, false) x
+            least(p_max_rows, c_max_frames), c_max_frames, p_no_lock => false) x
         WINDOW w AS (PARTITION BY x.partition_id)
     ) c
     WHERE CASE WHEN c.is_small AND EXISTS (

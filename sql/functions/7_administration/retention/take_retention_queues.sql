@@ -9,13 +9,13 @@ DECLARE
     r_at record;
     v_ids uuid[];
 BEGIN
-    SELECT * INTO r_at FROM queen._maintenance_position('retention', NULL);
+    SELECT * INTO r_at FROM queen._maintenance_position('retention', p_queue_id => NULL);
     IF r_at.scanned_to > '-infinity' THEN
         v_ids := ARRAY(
             SELECT q.id FROM queen.queues q WHERE q.id > r_at.scanned_id AND q.deleted_at IS NULL
             ORDER BY q.id LIMIT 1001);
     END IF;
-    PERFORM queen._store_maintenance_position('retention', NULL, '', clock_timestamp(),
-        CASE WHEN cardinality(v_ids) > 1000 THEN v_ids[1000] END);
+    PERFORM queen._store_maintenance_position('retention', p_queue_id => NULL, p_settings => '', p_scanned_to => clock_timestamp(),
+        p_scanned_id => CASE WHEN cardinality(v_ids) > 1000 THEN v_ids[1000] END);
     RETURN v_ids[:1000];
 END $$;

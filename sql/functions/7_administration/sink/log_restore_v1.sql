@@ -36,7 +36,7 @@ BEGIN
     PERFORM queen._require_read_committed();
     PERFORM queen._check_name(p_queue, 'queue'), queen._check_name(p_source, 'p_source');
     PERFORM queen._check_push(v_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, p_trace_ids,
-        p_producer_subs, NULL, NULL, p_headers);
+        p_producer_subs, p_nonces => NULL, p_sealed => NULL, p_headers => p_headers);
     PERFORM queen._check_items(p_transaction_ids, p_keys), queen._check_surrogates(p_payloads::json[]);
     -- The limits of _headers_text do not apply, because Regent may have added headers.
     IF EXISTS (
@@ -68,8 +68,9 @@ BEGIN
             p_keys, p_trace_ids, p_producer_subs, p_headers);
     ELSIF cardinality(p_payloads) > 0 THEN
         -- The ids in spread partitions count for Default, even if the queue will only be spread when its task is defined.
-        v_rows := queen._push_groups(v_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, NULL,
-            false, v_tenant, p_trace_ids, p_producer_subs, NULL, p_message_ids => '{}', p_headers => p_headers,
+        v_rows := queen._push_groups(v_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, p_nonces => NULL,
+            p_skip_locked => false, p_tenant_id => v_tenant, p_trace_ids => p_trace_ids, p_producer_subs => p_producer_subs,
+                p_sealed => NULL, p_message_ids => '{}', p_headers => p_headers,
             p_is_chosen => ARRAY(SELECT queen._is_default_or_spread(n) FROM unnest(p_partitions) n));
     END IF;
     PERFORM queen._raise('QN409', format('queue "%s" is encrypted, but the archive holds plaintext', p_queue))

@@ -19,10 +19,10 @@ BEGIN
     PERFORM queen._require_whole_server(), queen._require_read_committed();
     RETURN QUERY
     UPDATE queen.maintenance_leases l
-    SET lease_until = clock_timestamp() + queen._maintenance_lease_ms(l.period_ms, true) * interval '1 ms',
+    SET lease_until = clock_timestamp() + queen._maintenance_lease_ms(l.period_ms, p_renews => true) * interval '1 ms',
         holder = p_holder, fence = l.fence + 1, last_start_at = clock_timestamp()
     WHERE l.task = queen._sink_lease_name(p_sink, p_queue) AND queen._sink_claimable(l, p_holder)
-    RETURNING l.fence, queen._maintenance_lease_ms(l.period_ms, true);
+    RETURNING l.fence, queen._maintenance_lease_ms(l.period_ms, p_renews => true);
     IF FOUND THEN
         UPDATE queen.sink_queues a SET owner = p_holder, destination = p_destination
         WHERE a.queue = p_queue AND a.sink = p_sink

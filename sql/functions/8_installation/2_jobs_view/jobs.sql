@@ -27,7 +27,7 @@ CROSS JOIN LATERAL (
 CROSS JOIN LATERAL (
     WITH RECURSIVE page AS (
         SELECT f.runs, f.jobs, f.next
-        FROM queen.log_next_job_page_v1(q.queue, s.state, s.first_partition, s.last_partition, q.as_of, NULL) f
+        FROM queen.log_next_job_page_v1(q.queue, s.state, s.first_partition, s.last_partition, q.as_of, p_after => NULL) f
         UNION ALL
         SELECT f.runs, f.jobs, f.next
         FROM page p, queen.log_next_job_page_v1(q.queue, s.state, s.first_partition, s.last_partition, q.as_of, p.next) f
