@@ -65,6 +65,7 @@ func listAt(code string) (items []string) {
 
 func readRoutines(t *testing.T) (routines []routine) {
 	t.Helper()
+	t.Parallel()
 	for _, f := range readFunctionFiles(t) {
 		text, err := Functions.ReadFile(f.path)
 		require.NoError(t, err)
