@@ -150,9 +150,9 @@ var startOfRun = shortPathOperation{sql: `
 		p_headers => ARRAY[NULL, $headers, NULL]) WHERE $bool`}
 
 var shortPathOperations = []shortPathOperation{
-	{9, []string{"_append"}, `SELECT push_v1($queue, '$n', $partition, $id, $key)`},
-	{9, []string{"_append"}, `SELECT push_v2($queue, '$n', $partition, $id, $key, $headers)`},
-	{8, []string{"_append"}, `SELECT log_push_v1(ARRAY[$queue], ARRAY[$partition], '{1}', '{$n}', ARRAY[$id], ARRAY[$key],
+	{9, []string{"_append_groups"}, `SELECT push_v1($queue, '$n', $partition, $id, $key)`},
+	{9, []string{"_append_groups"}, `SELECT push_v2($queue, '$n', $partition, $id, $key, $headers)`},
+	{8, []string{"_append_groups"}, `SELECT log_push_v1(ARRAY[$queue], ARRAY[$partition], '{1}', '{$n}', ARRAY[$id], ARRAY[$key],
 		CASE WHEN $bool THEN '{$n}'::bigint[] END, $bool, $tenant, ARRAY[CASE WHEN $bool THEN md5('$n') END],
 		ARRAY[$key], p_headers => ARRAY[$headers])`},
 	{5, []string{"_push_spread"}, `SELECT push_v2($spread, '$n', 'Default', $id, $key, $headers), push_v1($spread, '$n')`},
@@ -163,7 +163,7 @@ var shortPathOperations = []shortPathOperation{
 		CASE WHEN $bool THEN array_fill($key::text, '{2}') END, ARRAY[NULL, $priority]::jsonb[])`},
 	{3, []string{"_push_spread"}, `SELECT log_push_v1('{unordered}', '{Default}', '{3}', '{1,2,$n}', ARRAY['u$n', $id, $id],
 		array_fill($key::text, '{3}'), CASE WHEN $bool THEN '{$n}'::bigint[] END, $bool, $tenant)`},
-	{3, []string{"_append"}, `SELECT push_v2('unordered', '$n', p_headers => $priority), push_v2('unordered', '$n', 'Default', $id, NULL, $priority),
+	{3, []string{"_append_groups"}, `SELECT push_v2('unordered', '$n', p_headers => $priority), push_v2('unordered', '$n', 'Default', $id, NULL, $priority),
 		push_v1($queue, '$n'), current_setting('regent.pooled_partitions', true)`},
 	{2, nil, `SELECT push_many_v2($queue, '{1,2,$n}', ARRAY[$partition], ARRAY[NULL, $id, 'u$n'], ARRAY[$key, 'k1', NULL],
 		ARRAY[NULL, $headers, NULL]::jsonb[])`},
@@ -174,7 +174,7 @@ var shortPathOperations = []shortPathOperation{
 	{4, []string{"_store_jobs"}, `SELECT enqueue_v2('task', '$n', jsonb_strip_nulls(jsonb_build_object('transactionId', $id, 'headers', $headers::jsonb,
 		CASE WHEN $bool THEN 'partition' ELSE 'priority' END, CASE WHEN $bool THEN 'high' END)), '{"jobs": {}}')`},
 	{3, []string{"_store_jobs"}, `SELECT enqueue_v2('task', '$n', '{"delayMs": $small}'::jsonb || $job::jsonb || $job::jsonb, '{"jobs": {}}')`},
-	{4, []string{"_append"}, `SELECT enqueue_v2('task', '$small', $job::jsonb || $job::jsonb, '{"jobs": {}}'),
+	{4, []string{"_append_groups"}, `SELECT enqueue_v2('task', '$small', $job::jsonb || $job::jsonb, '{"jobs": {}}'),
 		log_enqueue_v2('task', '{$n}', '{"expiresMs": 50}'::jsonb || $job::jsonb, false, $key, NULL, NULL)`},
 	{2, []string{"_store_jobs"}, `SET TRANSACTION ISOLATION LEVEL REPEATABLE READ;
 		SELECT enqueue_v2('task', '$n', nullif($job::jsonb, '{}'), '{"jobs": {}}'),
@@ -469,7 +469,7 @@ func (w *twin) run(now time.Time, sql string) (o twinOutcome) {
 	} else {
 		require.NoError(w.t, err, sql)
 		o.rows = w.set(w.tables, false)
-		o.called = w.set(`SELECT f FROM unnest('{_append,_lock_pooled,_store_jobs,_push_spread,_scan_queue,_scan_list,_deliver,_advance_cursors,
+		o.called = w.set(`SELECT f FROM unnest('{_append_groups,_lock_pooled,_store_jobs,_push_spread,_scan_queue,_scan_list,_deliver,_advance_cursors,
 			_open_messages,_store_step,_append_arrivals}'::text[]) f
 			WHERE pg_stat_get_xact_function_calls(f::regproc) > 0`)
 	}

@@ -66,7 +66,7 @@ func TestLatePushAgainstReclaim(t *testing.T) {
 					PERFORM pg_advisory_xact_lock(1);
 					SELECT p.ctid INTO v_tid FROM queen.log_partitions p WHERE p.id = v_id FOR NO KEY UPDATE;
 					IF NOT FOUND THEN RETURN 'gone'; END IF;
-					RETURN ((queen._append(ARRAY[ROW(0, v_id, 1, 1, 0, false, NULL, NULL)::queen._push_group], ARRAY[v_tid], '{1}', NULL, NULL, NULL, NULL))[1]).status; -- however long it waited
+					RETURN ((queen._append_groups(ARRAY[ROW(0, v_id, 1, 1, 0, false, NULL, NULL)::queen._push_group], ARRAY[v_tid], '{1}', NULL, NULL, NULL, NULL))[1]).status; -- however long it waited
 				END $$`)
 			r.A.Exec(t, enginetest.Begin)
 			r.A.Exec(t, "SELECT pg_advisory_xact_lock(1)")

@@ -2,7 +2,7 @@
  * The short path of _move_arrivals and _pop for a worker that keeps up with its task. It appends all arrivals to a pooled
  * partition, and gives each a lease of its own. Returns an empty array if there are none. Returns NULL, having written nothing,
  * unless the request wants all of them, they are recent and have no key, priority or mark, and the group has received all earlier
- * messages of that partition. The comments of _append, _write_segments and _claim_unordered explain its phases.
+ * messages of that partition. The comments of _append_groups, _write_segments and _claim_unordered explain its phases.
  *
  * It sends no hint, because it leaves nothing for the other workers of the group.
  *

@@ -1,5 +1,5 @@
 /*
- * The short path of _push_partition for one unencrypted message. The comments of _lock_pooled, _append and
+ * The short path of _push_one_group for one unencrypted message. The comments of _lock_pooled, _append_groups and
  * _write_segments explain its steps. Returns NULL, having stored no message, if the partition is missing or busy, if the
  * message may be a duplicate, if the clock has stepped back, if the queue's kind is undecided, and above READ COMMITTED.
  * It also does so if the message needs _check_own_call, or with p_checks_rules the rules of a task.

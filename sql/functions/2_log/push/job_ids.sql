@@ -189,7 +189,7 @@ BEGIN
 END $$;
 
 /*
- * Does the rest of _append for groups that have ids of _own_ids. p_stored is the result of _find_stored. Returns NULL,
+ * Does the rest of _append_groups for groups that have ids of _own_ids. p_stored is the result of _find_stored. Returns NULL,
  * having stored nothing, if _claim_ids reports busy.
  *
  * Each id is claimed with the place that its job gets if the push has no duplicate, so that a row is usually written once.

@@ -94,7 +94,7 @@ BEGIN
             RETURN v_rows || queen._busy_id_rows(v_groups || v_later, v_own);
         END IF;
     END IF;
-    v_appended := queen._append(v_groups, v_tids, p_payloads, p_ids, p_keys, p_trace_ids, p_producer_subs,
+    v_appended := queen._append_groups(v_groups, v_tids, p_payloads, p_ids, p_keys, p_trace_ids, p_producer_subs,
         p_message_ids, p_headers, p_max_times => NULL, p_own => v_own, p_skip_locked => p_skip_locked);
     IF v_appended IS NULL THEN
         RETURN v_rows || queen._busy_id_rows(v_groups || v_later, v_own);

@@ -1,6 +1,6 @@
 /*
  * Stores the groups of a push that follow another group of their partition. Each pass takes the next group of every
- * partition, so that it is deduplicated against the earlier ones. A pass gets only its own items, because _append does
+ * partition, so that it is deduplicated against the earlier ones. A pass gets only its own items, because _append_groups does
  * some work for every element of its arrays. Groups of the partitions in p_busy are busy too: trying the lock again
  * could let them overtake an earlier group.
  *
@@ -53,7 +53,7 @@ BEGIN
         END LOOP;
         CONTINUE WHEN r_pass.busy;
         -- An earlier pass may have updated the partition rows, so their locations are read again.
-        FOREACH r_row IN ARRAY queen._append(v_groups, queen._lock_partitions(v_groups, p_skip_locked => false),
+        FOREACH r_row IN ARRAY queen._append_groups(v_groups, queen._lock_partitions(v_groups, p_skip_locked => false),
             queen._pick(p_payloads, v_items), queen._pick(p_ids, v_items), queen._pick(p_keys, v_items),
             queen._pick(p_trace_ids, v_items), queen._pick(p_producer_subs, v_items),
             CASE WHEN p_message_ids <> '{}' THEN ARRAY(SELECT p_message_ids[i + 1] FROM unnest(v_items) i)

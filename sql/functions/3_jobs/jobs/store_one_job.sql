@@ -58,7 +58,7 @@ DECLARE
 BEGIN
     IF r_appended.at IS NULL THEN
         IF NOT queen._is_bad_name(p_key) THEN -- the name of an existing partition needs no check
-            r_row := (queen._push_partition(p_tenant_id, p_queue, p_key, ARRAY[p_payload], queen._array_of(p_id), p_keys => NULL,
+            r_row := (queen._push_one_group(p_tenant_id, p_queue, p_key, ARRAY[p_payload], queen._array_of(p_id), p_keys => NULL,
                 p_headers => queen._array_of(p_headers)))[1];
         END IF;
         IF r_row.status IS NOT NULL AND r_row.code IS NULL THEN

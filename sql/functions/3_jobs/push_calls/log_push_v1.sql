@@ -83,7 +83,7 @@ BEGIN
                 p_sealed, p_headers, p_own_options);
         END IF;
         IF v_is_single AND v_ruled IS NULL THEN
-            v_rows := queen._push_partition(p_tenant_id, p_queues[1], p_partitions[1], p_payloads,
+            v_rows := queen._push_one_group(p_tenant_id, p_queues[1], p_partitions[1], p_payloads,
                 queen._unless_all_null(p_transaction_ids), p_keys, p_nonces[1], p_skip_locked, p_trace_ids,
                 p_producer_subs, p_sealed[1], p_headers);
         ELSE

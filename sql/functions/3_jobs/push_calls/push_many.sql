@@ -61,7 +61,7 @@ BEGIN
         END IF;
     END IF;
     IF v_partitions[1] COLLATE "C" = ALL (v_partitions) THEN
-        v_rows := queen._push_partition(v_tenant, p_queue, v_partitions[1], v_payloads,
+        v_rows := queen._push_one_group(v_tenant, p_queue, v_partitions[1], v_payloads,
             p_transaction_ids, p_keys, p_headers => v_headers);
     ELSE
         SELECT array_agg(s.item), array_agg(s.name) FILTER (WHERE s.first), array_agg(s.size) FILTER (WHERE s.first)

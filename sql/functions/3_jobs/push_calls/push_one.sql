@@ -56,7 +56,7 @@ BEGIN
         v_timeout := set_config('lock_timeout', v_timeout, true);
         RETURN r_job;
     END IF;
-    r_row := (queen._push_partition(v_tenant, p_queue, p_partition, ARRAY[v_payload], queen._array_of(p_transaction_id),
+    r_row := (queen._push_one_group(v_tenant, p_queue, p_partition, ARRAY[v_payload], queen._array_of(p_transaction_id),
         queen._array_of(p_key), p_headers => queen._array_of(v_headers)))[1];
     IF r_row.code IS NOT NULL THEN
         PERFORM queen._raise(r_row.code, r_row.error);

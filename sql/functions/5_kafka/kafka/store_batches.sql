@@ -71,7 +71,7 @@ BEGIN
             || array_fill(v_max_time, ARRAY[r_group.last_item - r_group.first_item + 1]);
     END LOOP;
     IF v_groups IS NOT NULL THEN
-        PERFORM queen._append(v_groups, ARRAY(
+        PERFORM queen._append_groups(v_groups, ARRAY(
                 SELECT (SELECT p.ctid FROM queen.log_partitions p WHERE p.id = g.partition_id) FROM unnest(v_groups) g),
             p_payloads, p_ids => NULL, p_keys => p_keys, p_trace_ids => NULL, p_producer_subs => p_producer_subs, p_message_ids => NULL,
                 p_headers => p_headers, p_max_times => v_max_times);

@@ -1,7 +1,7 @@
 -- Stores one group of unencrypted messages in the named partition. One lock cannot be taken out of order, so it is
 -- taken during the lookup. If the partition is missing or busy, the queue is encrypted or undecided, the isolation
 -- level is not READ COMMITTED or a job has an id of its own, _push handles the call. Locks and errors are those of log_push_v1.
-CREATE OR REPLACE FUNCTION queen._push_partition(
+CREATE OR REPLACE FUNCTION queen._push_one_group(
     p_tenant_id uuid,
     p_queue text,
     p_partition text,
@@ -76,7 +76,7 @@ BEGIN
         RETURN queen._push(ARRAY[p_queue], ARRAY[p_partition], ARRAY[cardinality(p_payloads)], p_payloads, p_ids, p_keys,
             ARRAY[p_nonce], p_skip_locked, p_tenant_id, p_trace_ids, p_producer_subs, ARRAY[p_sealed], p_headers);
     END IF;
-    v_rows := queen._append(
+    v_rows := queen._append_groups(
         ARRAY[ROW(0, r_locked.id, 1, cardinality(p_payloads), v_window, false,
             p_nonce + coalesce(v_number, 0), NULL)::queen._push_group],
         ARRAY[r_locked.ctid], p_payloads, p_ids, p_keys, p_trace_ids, p_producer_subs, p_message_ids => NULL, p_headers => p_headers);

@@ -13,7 +13,7 @@
  * Bounds:    one or two index lookups per group, and as _find_stored and _write_segments.
  * Raises:    23505 above READ COMMITTED if another transaction took the offsets.
  */
-CREATE OR REPLACE FUNCTION queen._append(
+CREATE OR REPLACE FUNCTION queen._append_groups(
     p_groups queen._push_group[],
     p_partition_tids tid[],
     p_payloads text[],
