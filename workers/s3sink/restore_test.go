@@ -33,8 +33,8 @@ func TestRoundTripKeepsEveryField(t *testing.T) {
 		f.exec(`SELECT queen.log_push_v1(ARRAY[$1], '{Z}', '{8}', $2)`, queue, odd)
 		f.exec(`SELECT queen.log_push_v1(ARRAY[$1], ARRAY['a","payload":\'], '{3}', '{1,2,3}', ARRAY[NULL, ',"id":', 'same'], '{k,NULL,NULL}',
 			p_trace_ids => ARRAY[NULL, gen_random_uuid()::text, NULL], p_producer_subs => '{NULL,shop,""}') FROM generate_series(1, 2)`, queue)
-		f.exec(`SELECT queen._push_groups(ARRAY[$1], '{timer}', '{1}', '{1}', '{t}', NULL, NULL, false, queen._sink_tenant(), NULL, NULL, NULL,
-			ARRAY[queen._draw_id_base(now())])`, queue)
+		f.exec(`SELECT queen._push_groups(queen._new_push_request(queen._sink_tenant(), ARRAY[$1], '{timer}', '{1}'), '{1}', '{t}',
+			p_message_ids => ARRAY[queen._draw_id_base(now())])`, queue)
 		f.exec(`SELECT queen.push_many_v2($1, '{1,2}', '{h,h}', p_headers => ARRAY[$2::jsonb, NULL])`, queue,
 			`{"a": "", "id": ",\"id\":\n", "payload": "é😀<"}`)
 		f.backdate(0)

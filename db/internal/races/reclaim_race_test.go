@@ -54,7 +54,7 @@ func TestReclaimAgainstOpenTransactions(t *testing.T) {
 // returns a retryable error. If the step rolls back, it stores in the old queue, which the next step removes.
 func TestLatePushAgainstReclaim(t *testing.T) {
 	t.Parallel()
-	const latePush = `SELECT count(*) FROM queen._push_groups('{q}', '{p}', '{1}', '{1}', NULL, NULL, NULL, false, queen._tenant(NULL), NULL, NULL, NULL) r`
+	const latePush = `SELECT count(*) FROM queen._push_groups(queen._new_push_request(queen._tenant(NULL), '{q}', '{p}', '{1}'), '{1}') r`
 	for _, end := range []string{enginetest.Commit, enginetest.RollBack} {
 		t.Run(end, func(t *testing.T) {
 			r := enginetest.NewRace(t, enginetest.PushNext, enginetest.KeepFresh)
@@ -66,7 +66,7 @@ func TestLatePushAgainstReclaim(t *testing.T) {
 					PERFORM pg_advisory_xact_lock(1);
 					SELECT p.ctid INTO v_tid FROM queen.log_partitions p WHERE p.id = v_id FOR NO KEY UPDATE;
 					IF NOT FOUND THEN RETURN 'gone'; END IF;
-					RETURN ((queen._append_groups(ARRAY[ROW(0, v_id, 1, 1, 0, false, NULL, NULL)::queen._push_group], ARRAY[v_tid], '{1}', NULL, NULL, NULL, NULL))[1]).status; -- however long it waited
+					RETURN ((queen._append_groups(ARRAY[ROW(0, v_id, 1, 1, 0, false, NULL, NULL)::queen._push_group], ARRAY[v_tid], queen._new_append_options(), '{1}'))[1]).status; -- however long it waited
 				END $$`)
 			r.A.Exec(t, enginetest.Begin)
 			r.A.Exec(t, "SELECT pg_advisory_xact_lock(1)")

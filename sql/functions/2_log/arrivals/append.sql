@@ -16,9 +16,9 @@ DECLARE
     r_first queen.push_row;
 BEGIN
     SELECT array_agg(a.payload) AS payloads, array_agg(a.id::text) AS ids, array_agg(a.headers) AS headers INTO r_items FROM unnest(p_arrivals) a;
-    -- The ids are unique, and an empty array of message ids turns deduplication off.
-    r_first := (queen._append_groups(ARRAY[r_group], ARRAY[r_target.partition_tid], r_items.payloads, r_items.ids, p_keys => NULL, p_trace_ids => NULL,
-        p_producer_subs => NULL, p_message_ids => '{}', p_headers => queen._unless_all_null(r_items.headers)))[1];
+    -- The ids are unique.
+    r_first := (queen._append_groups(ARRAY[r_group], ARRAY[r_target.partition_tid], queen._new_append_options(p_deduplicates => false),
+        r_items.payloads, r_items.ids, p_headers => queen._unless_all_null(r_items.headers)))[1];
     PERFORM queen._follow_arrivals(r_queue, array_agg(ROW(moved.arrival, r_target.partition_id, r_first.base_offset + moved.number - 1,
         moved.is_late)::queen._moved_arrival))
     FROM (

@@ -10,11 +10,19 @@
  * Locks:     one partition and one id, as log_push_v1.
  */
 CREATE OR REPLACE FUNCTION queen._append_one(
-    p_tenant_id uuid, p_queue text, p_partition text, p_payload text, p_id text, p_key text, p_headers text,
-    p_nonce bigint, p_skip_locked boolean, p_trace_id uuid, p_producer_sub text, p_checks_rules boolean DEFAULT false
+    p_tenant_id uuid,
+    p_queue text,
+    p_partition text,
+    p_payload text,
+    p_id text,
+    p_key text,
+    p_headers text,
+    r_server queen._server_arguments DEFAULT NULL,
+    p_checks_rules boolean DEFAULT false
 ) RETURNS queen._appended
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
+    v_nonce bigint := r_server.nonce;
     v_queue_id uuid;
     v_window integer;
     v_ever_spread boolean;
@@ -50,8 +58,8 @@ BEGIN
     WHERE q.tenant_id = p_tenant_id AND q.name = p_queue AND q.deleted_at IS NULL AND NOT q.encryption_enabled AND q.kind <> 'undecided';
     IF NOT FOUND OR current_setting('transaction_isolation') <> 'read committed' THEN
         RETURN NULL;
-    ELSIF p_nonce IS NULL THEN
-        p_nonce := queen._draw_nonce();
+    ELSIF v_nonce IS NULL THEN
+        v_nonce := queen._draw_nonce();
     END IF;
     IF v_kind = 'task' AND p_checks_rules THEN
         IF queen._rules_of_message(p_tenant_id, p_queue, p_partition, p_headers, p_payload) IS NOT NULL THEN
@@ -65,9 +73,9 @@ BEGIN
     IF v_ever_spread THEN
         IF p_partition = 'Default' THEN
             IF NOT v_ordered OR v_spread + v_numbered > 0 THEN
-                p_nonce := p_nonce & queen._max_nonce();
+                v_nonce := v_nonce & queen._max_nonce();
                 v_number := queen._one_number(ROW(v_queue_id, p_tenant_id, p_queue, queen._spread_width(v_spread, v_ordered),
-                    v_numbered, v_ordered), p_id, p_key, p_headers, p_nonce);
+                    v_numbered, v_ordered), p_id, p_key, p_headers, v_nonce);
                 p_partition := queen._spread_name(v_number);
             END IF;
         END IF;
@@ -80,7 +88,7 @@ BEGIN
         ELSIF queen._is_hashed(v_number) THEN
             v_is_own := true;
             IF v_is_task AND NOT v_ordered AND p_key IS NULL AND queen._pools_ids(v_recorded_from, v_window) THEN
-                v_number := queen._lock_pooled(ROW(v_queue_id, p_tenant_id, p_queue, NULL, 0, false), p_nonce,
+                v_number := queen._lock_pooled(ROW(v_queue_id, p_tenant_id, p_queue, NULL, 0, false), v_nonce,
                     queen._base_of(v_number) + queen._id_pool_shift());
                 p_partition := queen._spread_name(v_number);
                 v_referenced := p_partition;
@@ -88,7 +96,7 @@ BEGIN
         END IF;
     END IF;
     -- The lookup is that of _named_partition.
-    IF p_skip_locked THEN
+    IF r_server.skip_locked THEN
         SELECT p AS partition INTO r_locked FROM queen.log_partitions p
         WHERE p.queue_id = v_queue_id AND p.name BETWEEN p_partition AND p_partition
         ORDER BY p.name DESC FOR NO KEY UPDATE SKIP LOCKED;
@@ -116,9 +124,9 @@ BEGIN
         RETURN NULL;
     END IF;
     IF v_number IS NOT NULL THEN
-        p_nonce := p_nonce + v_number;
+        v_nonce := v_nonce + v_number;
     END IF;
-    v_id_base := queen._id_base(v_stamp, p_nonce);
+    v_id_base := queen._id_base(v_stamp, v_nonce);
     IF p_id IS NULL THEN
         v_id := v_id_base;
         v_prefix := v_id;
@@ -132,7 +140,7 @@ BEGIN
         v_id_hash := queen._id_hash(v_queue_id, p_id);
         IF NOT queen._insert_one_id(p_id, v_id_hash,
             queen._id_scope(r_partition.id, v_number IS NOT NULL OR p_partition = 'Default', p_key),
-            v_queue_id, r_partition.id, v_offset, v_stamp, p_skip_locked) THEN
+            v_queue_id, r_partition.id, v_offset, v_stamp, r_server.skip_locked) THEN
             RETURN NULL;
         END IF;
     END IF;
@@ -153,8 +161,8 @@ BEGIN
     INSERT INTO queen.log_segments (partition_id, base_offset, end_offset, created_at, id_base, frames, bytes,
         orig_bytes, cum_bytes, payloads, transaction_ids, keys, headers, trace_ids, producer_subs)
     VALUES (r_partition.id, v_offset, v_offset, v_stamp, v_id_base, 1, v_bytes, v_bytes, v_cum, ARRAY[p_payload],
-        queen._array_of(p_id), queen._array_of(p_key), queen._array_of(p_headers), queen._array_of(p_trace_id),
-        queen._array_of(p_producer_sub));
+        queen._array_of(p_id), queen._array_of(p_key), queen._array_of(p_headers), queen._array_of(r_server.trace_id),
+        queen._array_of(r_server.producer_sub));
     INSERT INTO queen.log_txns (partition_id, base_offset, end_offset, created_at, hashes, lo, hi, high, out_of_order)
     VALUES (r_partition.id, v_offset, v_offset, v_stamp, ARRAY[v_hash], v_prefix, v_prefix, greatest(v_high, v_prefix),
         v_out_of_order IS TRUE);

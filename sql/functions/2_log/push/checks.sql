@@ -1,53 +1,68 @@
--- Returns true, or raises QN400 if the arrays of a push do not match or a trace id is not a UUID. Subqueries are in
--- nested conditions, because a condition that contains one always starts the executor.
-CREATE OR REPLACE FUNCTION queen._check_push(
+-- Reports whether each array is NULL or has exactly the element 1, and none of the first three is missing. A push whose only
+-- count is 1 and which has no trace id then needs no further check. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._is_one_message(
     p_queues text[],
     p_partitions text[],
-    p_counts integer[],
     p_payloads text[],
-    p_ids text[],
-    p_keys text[],
-    p_trace_ids text[],
-    p_producer_subs text[],
     p_nonces bigint[],
     p_sealed boolean[],
+    p_ids text[],
+    p_keys text[],
+    p_producer_subs text[],
     p_headers text[]
+) RETURNS boolean
+LANGUAGE sql STABLE AS $$
+    -- Comparing all dimensions as one text takes fewer operators than comparing each.
+    SELECT p_queues IS NOT NULL AND p_partitions IS NOT NULL AND p_payloads[1] IS NOT NULL
+        AND array_to_string(ARRAY[array_dims(p_queues), array_dims(p_partitions), array_dims(p_payloads), array_dims(p_nonces),
+                array_dims(p_sealed), array_dims(p_ids), array_dims(p_keys), array_dims(p_producer_subs), array_dims(p_headers), ''], ' ')
+            = repeat('[1:1] ', num_nonnulls(p_queues, p_partitions, p_payloads, p_nonces, p_sealed, p_ids, p_keys, p_producer_subs, p_headers))
+$$;
+
+-- Returns true, or raises QN400 if the arrays of a push do not match or a trace id is not a UUID. The messages name the
+-- parameters of log_push_v1.
+CREATE OR REPLACE FUNCTION queen._check_push(
+    r_push queen._push_request,
+    p_payloads text[],
+    p_ids text[] DEFAULT NULL,
+    p_keys text[] DEFAULT NULL,
+    p_trace_ids text[] DEFAULT NULL,
+    p_producer_subs text[] DEFAULT NULL,
+    p_headers text[] DEFAULT NULL
 ) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_items integer;
     v_groups integer;
+    v_count integer;
     v_total bigint;
 BEGIN
-    -- For one message it is enough that each array is NULL or has exactly the element 1, which takes fewer operators.
-    IF p_counts = '{1}' AND p_queues IS NOT NULL AND p_partitions IS NOT NULL AND p_trace_ids IS NULL THEN
-        IF p_payloads[1] IS NOT NULL AND array_to_string(ARRAY[array_dims(p_queues), array_dims(p_partitions),
-            array_dims(p_payloads), array_dims(p_ids), array_dims(p_keys), array_dims(p_producer_subs),
-            array_dims(p_nonces), array_dims(p_sealed), array_dims(p_headers), ''], ' ') = repeat('[1:1] ',
-            num_nonnulls(p_queues, p_partitions, p_payloads, p_ids, p_keys, p_producer_subs, p_nonces, p_sealed, p_headers))
+    IF r_push.counts = '{1}' AND p_trace_ids IS NULL THEN
+        IF queen._is_one_message(r_push.queues, r_push.partitions, p_payloads, r_push.nonces, r_push.sealed, p_ids, p_keys,
+            p_producer_subs, p_headers)
         THEN
             RETURN true;
         END IF;
     END IF;
     v_items := cardinality(p_payloads);
-    v_groups := cardinality(p_queues);
+    v_groups := cardinality(r_push.queues);
     v_total := 0;
-    FOR i IN 1..coalesce(cardinality(p_counts), 0) LOOP
-        v_total := v_total + p_counts[i];
+    FOREACH v_count IN ARRAY coalesce(r_push.counts, '{}') LOOP
+        v_total := v_total + v_count;
     END LOOP;
-    IF NOT (queen._is_list(p_queues) AND queen._is_list(p_partitions) AND queen._is_list(p_counts)
+    IF NOT (queen._is_list(r_push.queues) AND queen._is_list(r_push.partitions) AND queen._is_list(r_push.counts)
         AND queen._is_list(p_payloads)
         AND queen._is_list(p_ids) AND queen._is_list(p_keys) AND queen._is_list(p_trace_ids)
         AND queen._is_list(p_producer_subs) AND queen._is_list(p_headers)
-        AND queen._is_list(p_nonces) AND queen._is_list(p_sealed)) THEN
+        AND queen._is_list(r_push.nonces) AND queen._is_list(r_push.sealed)) THEN
         PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'p_payloads');
-    ELSIF cardinality(p_partitions) IS DISTINCT FROM v_groups OR cardinality(p_counts) IS DISTINCT FROM v_groups
-       OR cardinality(p_nonces) <> v_groups THEN
+    ELSIF cardinality(r_push.partitions) IS DISTINCT FROM v_groups OR cardinality(r_push.counts) IS DISTINCT FROM v_groups
+       OR cardinality(r_push.nonces) <> v_groups THEN
         PERFORM queen._raise('QN400', 'p_queues, p_partitions, p_counts and p_nonces must have one element a group',
             'p_counts');
-    ELSIF cardinality(p_sealed) <> v_groups THEN
+    ELSIF cardinality(r_push.sealed) <> v_groups THEN
         PERFORM queen._raise('QN400', 'p_sealed must have one element a group', 'p_sealed');
-    ELSIF (v_items = v_total) IS NOT TRUE OR 0 > ANY (p_counts) THEN
+    ELSIF (v_items = v_total) IS NOT TRUE OR 0 > ANY (r_push.counts) THEN
         PERFORM queen._raise('QN400', 'p_counts must add up to the number of payloads', 'p_counts');
     ELSIF cardinality(p_ids) <> v_items OR cardinality(p_keys) <> v_items OR cardinality(p_headers) <> v_items
        OR cardinality(p_trace_ids) <> v_items OR cardinality(p_producer_subs) <> v_items THEN

@@ -79,7 +79,7 @@ BEGIN
 END $$;
 
 -- Returns the ids of a push that need a row, without their places, or NULL. p_is_chosen marks the groups whose partition
--- Regent has chosen. With p_moves, the jobs replace scheduled ones. The arrays are those of _push_groups.
+-- Regent has chosen. With p_moves, the jobs replace scheduled ones. p_partitions and p_is_chosen have an element for each group.
 CREATE OR REPLACE FUNCTION queen._own_ids(
     p_groups queen._push_group[], p_partitions text[], p_is_chosen boolean[], p_ids text[], p_keys text[], p_deduplicates boolean,
     p_moves boolean DEFAULT false
@@ -197,12 +197,20 @@ END $$;
  * Locks:     the caller holds the partition rows. Then as _claim_ids.
  */
 CREATE OR REPLACE FUNCTION queen._write_with_ids(
-    p_groups queen._placed_group[], p_own queen._own_id[], p_skip_locked boolean, p_stored bigint[], p_payloads text[], p_ids text[],
-    p_keys text[], p_trace_ids text[], p_producer_subs text[], p_message_ids uuid[], p_headers text[]
+    p_groups queen._placed_group[],
+    r_options queen._append_options,
+    p_stored bigint[],
+    p_payloads text[],
+    p_ids text[],
+    p_keys text[],
+    p_trace_ids text[],
+    p_producer_subs text[],
+    p_headers text[]
 ) RETURNS queen.push_row[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_group queen._placed_group;
+    v_own queen._own_id[] := r_options.own_ids;
     -- These four are by group.
     v_partition_ids uuid[];
     v_first_items integer[];
@@ -221,46 +229,46 @@ BEGIN
     END LOOP;
     IF p_stored IS NOT NULL THEN
         FOR r IN
-            SELECT v_first_items[u.grp] + u.position AS item FROM unnest(p_own) u
+            SELECT v_first_items[u.grp] + u.position AS item FROM unnest(v_own) u
             WHERE CASE WHEN p_stored[v_first_items[u.grp] + u.position] IS NOT NULL
                 THEN (SELECT k.released_at IS NOT NULL FROM queen.job_ids k WHERE k.hash = u.hash AND k.scope = u.scope) END
         LOOP
             p_stored[r.item] := NULL;
         END LOOP;
     END IF;
-    p_own := ARRAY(
+    v_own := ARRAY(
         SELECT ROW(u.grp, u.position, u.queue_id, u.hash, u.scope, u.since, v_stamps[u.grp], v_partition_ids[u.grp],
             v_offsets[u.grp] + u.position, u.id, u.partition)::queen._own_id
-        FROM unnest(p_own) u WHERE v_offsets[u.grp] IS NOT NULL AND p_stored[v_first_items[u.grp] + u.position] IS NULL);
-    v_claim := queen._claim_ids(p_own, p_skip_locked);
+        FROM unnest(v_own) u WHERE v_offsets[u.grp] IS NOT NULL AND p_stored[v_first_items[u.grp] + u.position] IS NULL);
+    v_claim := queen._claim_ids(v_own, r_options.skip_locked);
     IF v_claim = 'busy' THEN
         RETURN NULL;
     ELSIF v_claim = 'known' THEN
         p_stored := coalesce(p_stored, array_fill(NULL::bigint, ARRAY[cardinality(p_ids)]));
         v_stored_in := array_fill(NULL::uuid, ARRAY[cardinality(p_ids)]);
-        FOR r IN SELECT u.grp, u.position, k.* FROM unnest(p_own) u CROSS JOIN LATERAL queen._id_holder(u.hash, u.scope, u.since) k LOOP
+        FOR r IN SELECT u.grp, u.position, k.* FROM unnest(v_own) u CROSS JOIN LATERAL queen._id_holder(u.hash, u.scope, u.since) k LOOP
             p_stored[v_first_items[r.grp] + r.position] := r.at;
             v_stored_in[v_first_items[r.grp] + r.position] := r.partition_id;
         END LOOP;
-        p_own := ARRAY(SELECT u FROM unnest(p_own) u WHERE p_stored[v_first_items[u.grp] + u.position] IS NULL);
-        IF cardinality(p_groups) > 1 AND cardinality(p_own) > 1 THEN
-            FOR r IN SELECT * FROM queen._repeats_across_groups(p_groups, p_own, v_first_items, p_stored, p_ids) LOOP
+        v_own := ARRAY(SELECT u FROM unnest(v_own) u WHERE p_stored[v_first_items[u.grp] + u.position] IS NULL);
+        IF cardinality(p_groups) > 1 AND cardinality(v_own) > 1 THEN
+            FOR r IN SELECT * FROM queen._repeats_across_groups(p_groups, v_own, v_first_items, p_stored, p_ids) LOOP
                 p_stored[r.item] := r.at;
                 v_stored_in[r.item] := r.partition_id;
             END LOOP;
         END IF;
     END IF;
-    IF p_message_ids IS NULL AND (p_stored IS NOT NULL OR cardinality(p_ids) > cardinality(p_own) AND queen._has_repeats(p_ids)) THEN
+    IF r_options.deduplicates AND (p_stored IS NOT NULL OR cardinality(p_ids) > cardinality(v_own) AND queen._has_repeats(p_ids)) THEN
         v_rows := queen._write_without_duplicates(p_groups, p_stored, p_payloads, p_ids, p_keys, p_trace_ids, p_producer_subs,
             p_headers, v_stored_in);
-        PERFORM queen._place_ids(p_own, v_rows);
+        PERFORM queen._place_ids(v_own, v_rows);
     ELSE
         v_rows := queen._write_segments(p_groups, p_payloads, p_ids, p_keys, p_trace_ids, p_producer_subs,
-            nullif(p_message_ids, '{}'), p_headers);
-        PERFORM queen._place_ids(p_own, v_rows) WHERE v_claim <> 'new';
+            r_options.message_ids, p_headers);
+        PERFORM queen._place_ids(v_own, v_rows) WHERE v_claim <> 'new';
     END IF;
-    IF p_own[1].id IS NOT NULL THEN
-        PERFORM queen._move_scheduled(p_own);
+    IF v_own[1].id IS NOT NULL THEN
+        PERFORM queen._move_scheduled(v_own);
     END IF;
     RETURN v_rows;
 END $$;

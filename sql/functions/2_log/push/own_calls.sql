@@ -81,8 +81,8 @@ BEGIN
         WHERE d.tenant_id = p_tenant_id AND d.queue = ANY (p_queues) AND queen._checks_own_calls(d.definition #> '{jobs,parameters}')
     LOOP
         IF v_ends IS NULL THEN
-            PERFORM queen._check_push(p_queues, p_partitions, p_counts, p_payloads, p_ids => NULL, p_keys => NULL, p_trace_ids => NULL,
-                p_producer_subs => NULL, p_nonces => NULL, p_sealed => NULL, p_headers => p_headers);
+            PERFORM queen._check_push(queen._new_push_request(p_tenant_id, p_queues, p_partitions, p_counts), p_payloads,
+                p_headers => p_headers);
             v_ends := queen._running_sums(p_counts);
         END IF;
         FOREACH g IN ARRAY array_positions(p_queues, r_task.queue) LOOP

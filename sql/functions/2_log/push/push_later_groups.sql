@@ -4,22 +4,22 @@
  * some work for every element of its arrays. Groups of the partitions in p_busy are busy too: trying the lock again
  * could let them overtake an earlier group.
  *
- * Locks:     the caller holds the other partitions, and has claimed the ids in p_own.
+ * Locks:     the caller holds the other partitions, and has claimed the own_ids of r_options.
  */
 CREATE OR REPLACE FUNCTION queen._push_later_groups(
     p_groups queen._push_group[],
     p_busy uuid[],
+    r_options queen._append_options,
     p_payloads text[],
     p_ids text[],
     p_keys text[],
     p_trace_ids text[],
     p_producer_subs text[],
-    p_message_ids uuid[],
-    p_headers text[],
-    p_own queen._own_id[]
+    p_headers text[]
 ) RETURNS queen.push_row[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
+    v_message_ids uuid[] := r_options.message_ids;
     r_pass record;
     r_group queen._push_group;
     r_row queen.push_row;
@@ -52,13 +52,13 @@ BEGIN
             v_groups := array_append(v_groups, r_group);
         END LOOP;
         CONTINUE WHEN r_pass.busy;
+        IF v_message_ids IS NOT NULL THEN
+            r_options.message_ids := ARRAY(SELECT v_message_ids[i + 1] FROM unnest(v_items) i);
+        END IF;
         -- An earlier pass may have updated the partition rows, so their locations are read again.
-        FOREACH r_row IN ARRAY queen._append_groups(v_groups, queen._lock_partitions(v_groups, p_skip_locked => false),
+        FOREACH r_row IN ARRAY queen._append_groups(v_groups, queen._lock_partitions(v_groups, p_skip_locked => false), r_options,
             queen._pick(p_payloads, v_items), queen._pick(p_ids, v_items), queen._pick(p_keys, v_items),
-            queen._pick(p_trace_ids, v_items), queen._pick(p_producer_subs, v_items),
-            CASE WHEN p_message_ids <> '{}' THEN ARRAY(SELECT p_message_ids[i + 1] FROM unnest(v_items) i)
-                ELSE p_message_ids END,
-            queen._pick(p_headers, v_items), p_max_times => NULL, p_own => p_own)
+            queen._pick(p_trace_ids, v_items), queen._pick(p_producer_subs, v_items), queen._pick(p_headers, v_items))
         LOOP
             v_rows := array_append(v_rows, r_row);
         END LOOP;

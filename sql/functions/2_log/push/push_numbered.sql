@@ -18,14 +18,14 @@ DECLARE
     v_items integer[] := ARRAY(
         SELECT u.ord - 1 FROM unnest(p_numbers) WITH ORDINALITY u (number, ord) ORDER BY u.number, u.ord);
     r_groups record;
+    r_push queen._push_request;
 BEGIN
     SELECT array_agg(p_queue) AS queues, array_agg(queen._spread_name(g.number)) AS partitions,
            array_agg(g.size) AS counts
     INTO r_groups
     FROM (SELECT u.number, count(*)::integer AS size FROM unnest(p_numbers) u (number) GROUP BY 1 ORDER BY 1) g;
-    RETURN queen._push_groups(r_groups.queues, r_groups.partitions, r_groups.counts, queen._pick(p_payloads, v_items),
-        queen._pick(p_ids, v_items), queen._pick(p_keys, v_items), p_nonces => NULL, p_skip_locked => false, p_tenant_id => p_tenant_id,
-        p_trace_ids => queen._pick(p_trace_ids, v_items), p_producer_subs => queen._pick(p_producer_subs, v_items), p_sealed => NULL,
-            p_message_ids => '{}',
-        p_headers => queen._pick(p_headers, v_items));
+    r_push := queen._new_push_request(p_tenant_id, r_groups.queues, r_groups.partitions, r_groups.counts);
+    r_push.deduplicates := false;
+    RETURN queen._push_groups(r_push, queen._pick(p_payloads, v_items), queen._pick(p_ids, v_items), queen._pick(p_keys, v_items),
+        queen._pick(p_trace_ids, v_items), queen._pick(p_producer_subs, v_items), queen._pick(p_headers, v_items));
 END $$;

@@ -1,42 +1,44 @@
 -- Stores the groups of _spread, and returns rows that refer to the groups of the call. Every row of a spread group has
 -- items, by which a server recognizes it. Locks and errors are those of _push_groups.
 CREATE OR REPLACE FUNCTION queen._push_spread(
+    r_push queen._push_request,
     r_spread queen._spread_groups,
     p_payloads text[],
     p_ids text[],
     p_keys text[],
-    p_skip_locked boolean,
-    p_tenant_id uuid,
     p_trace_ids text[],
     p_producer_subs text[],
-    p_sealed boolean[],
     p_headers text[]
 ) RETURNS queen.push_row[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
+    r_parts queen._push_request;
     r_row queen.push_row;
     v_rows queen.push_row[] := '{}';
     v_items integer[] := r_spread.items;
     v_positions integer[] := r_spread.positions;
-    v_starts integer[] := 0 || queen._running_sums(r_spread.counts);
+    v_starts integer[] := 0 || queen._running_sums(r_spread.counts); -- by part
     v_sealed boolean[];
     v_part integer;
     v_first integer;
     v_name text;
-    v_unstored integer[] := '{}';
+    v_unstored integer[] := '{}'; -- the groups that have been reported as failed or busy
 BEGIN
     IF v_items IS NULL THEN
         RETURN '{}';
-    ELSIF p_skip_locked IS NOT TRUE AND cardinality(r_spread.partitions) > 1 THEN
-        PERFORM queen._lock_before_reserved(r_spread, p_ids, p_keys, p_tenant_id);
+    ELSIF r_push.skip_locked IS NOT TRUE AND cardinality(r_spread.partitions) > 1 THEN
+        PERFORM queen._lock_before_reserved(r_spread, p_ids, p_keys, r_push.tenant_id);
     END IF;
     FOREACH v_part IN ARRAY r_spread.origins LOOP
-        v_sealed := array_append(v_sealed, p_sealed[v_part + 1]);
+        v_sealed := array_append(v_sealed, r_push.sealed[v_part + 1]);
     END LOOP;
-    FOREACH r_row IN ARRAY queen._push_groups(r_spread.queues, r_spread.partitions, r_spread.counts,
-        queen._pick(p_payloads, v_items), queen._pick(p_ids, v_items), queen._pick(p_keys, v_items), r_spread.nonces,
-        p_skip_locked, p_tenant_id, queen._pick(p_trace_ids, v_items), queen._pick(p_producer_subs, v_items),
-        v_sealed, p_message_ids => NULL, p_headers => queen._pick(p_headers, v_items), p_is_spread => r_spread.is_spread)
+    r_parts := queen._new_push_request(r_push.tenant_id, r_spread.queues, r_spread.partitions, r_spread.counts, r_spread.nonces,
+        v_sealed, r_push.skip_locked);
+    r_parts.is_spread := r_spread.is_spread;
+    r_parts.is_chosen := r_spread.is_spread;
+    FOREACH r_row IN ARRAY queen._push_groups(r_parts,
+        queen._pick(p_payloads, v_items), queen._pick(p_ids, v_items), queen._pick(p_keys, v_items),
+        queen._pick(p_trace_ids, v_items), queen._pick(p_producer_subs, v_items), queen._pick(p_headers, v_items))
     LOOP
         v_part := r_row.grp + 1;
         r_row.grp := r_spread.origins[v_part];

@@ -32,8 +32,8 @@ BEGIN
         SELECT row_number() OVER (ORDER BY u.partition_id) - 1 AS grp, u.partition_id, min(u.ordinality) AS first_item, max(u.ordinality) AS last_item
         FROM unnest(p_replays) WITH ORDINALITY u GROUP BY u.partition_id ORDER BY u.partition_id
     ) g;
-    v_rows := queen._append_groups(v_groups, v_tids, r_items.payloads, r_items.ids, r_items.keys, r_items.traces, r_items.subs,
-        p_message_ids => NULL, p_headers => r_items.headers);
+    v_rows := queen._append_groups(v_groups, v_tids, queen._new_append_options(), r_items.payloads, r_items.ids, r_items.keys,
+        r_items.traces, r_items.subs, r_items.headers);
     PERFORM queen._restrict_to_group(x.partition_id, v_group, min(x.base_offset), max(x.base_offset + x.frames - 1))
     FROM unnest(v_rows) x WHERE v_group IS NOT NULL AND x.status = 'queued' GROUP BY x.partition_id;
     FOREACH r_row IN ARRAY v_rows LOOP

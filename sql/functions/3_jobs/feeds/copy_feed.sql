@@ -61,6 +61,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r record;
     r_groups record;
+    r_push queen._push_request;
     v_ruled queen._ruled_group[];
     v_rows queen.push_row[];
 BEGIN
@@ -73,19 +74,16 @@ BEGIN
         SELECT array_agg(r_target.name) AS queues, array_agg(queen._spread_name(n)) AS partitions, array_agg(1) AS counts,
             array_agg(clock_timestamp()) AS times
         INTO r_groups FROM unnest(r.numbers) n;
-        v_ruled := queen._ruled_groups(r_target.tenant_id, r_groups.queues, r_groups.partitions, r_groups.counts, r.payloads,
-            p_ids => NULL, p_keys => r.keys,
-            p_sealed => NULL, p_headers => r.headers, p_own_options => NULL, p_accepted_at => r_groups.times);
+        r_push := queen._new_push_request(r_target.tenant_id, r_groups.queues, r_groups.partitions, r_groups.counts);
+        v_ruled := queen._ruled_groups(r_push, r.payloads, p_keys => r.keys, p_headers => r.headers, p_accepted_at => r_groups.times);
     END IF;
     IF v_ruled IS NULL THEN
         v_rows := queen._push_numbered(r_target.tenant_id, r_target.name, r.numbers, r.payloads, p_ids => NULL, p_keys => r.keys,
             p_trace_ids => queen._unless_all_null(r.trace_ids), p_producer_subs => queen._unless_all_null(r.subs),
                 p_headers => queen._unless_all_null(r.headers));
     ELSE
-        v_rows := queen._push_by_rules(v_ruled, r_groups.queues, r_groups.partitions, r_groups.counts, r.payloads, p_ids => NULL,
-            p_keys => r.keys, p_nonces => NULL, p_skip_locked => false,
-            p_tenant_id => r_target.tenant_id, p_trace_ids => r.trace_ids, p_producer_subs => r.subs, p_sealed => NULL,
-                p_headers => r.headers);
+        v_rows := queen._push_by_rules(r_push, v_ruled, r.payloads, p_keys => r.keys, p_trace_ids => r.trace_ids, p_producer_subs => r.subs,
+            p_headers => r.headers);
     END IF;
     PERFORM queen._raise(p.code, 'the feedQueue is encrypted, and the message was stored before its queue was')
     FROM unnest(v_rows) p WHERE p.status = 'failed';

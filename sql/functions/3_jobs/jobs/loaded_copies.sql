@@ -36,11 +36,10 @@ CREATE OR REPLACE FUNCTION queen._push_loaded(p_tenant_id uuid, p_queue text, p_
     p_headers text) RETURNS queen.pushed_message
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_ruled queen._ruled_group[] := queen._ruled_groups(p_tenant_id, ARRAY[p_queue], ARRAY[p_partition], '{1}', ARRAY[p_payload],
-        ARRAY[p_id], ARRAY[p_key], p_sealed => '{f}', p_headers => ARRAY[p_headers]);
-    r queen.push_row := (queen._push_by_rules(v_ruled, ARRAY[p_queue], ARRAY[p_partition], '{1}', ARRAY[p_payload], ARRAY[p_id],
-        ARRAY[p_key], p_nonces => NULL, p_skip_locked => false, p_tenant_id => p_tenant_id, p_trace_ids => NULL, p_producer_subs => NULL,
-        p_sealed => '{f}', p_headers => ARRAY[p_headers]))[1];
+    r_push queen._push_request := queen._new_push_request(p_tenant_id, ARRAY[p_queue], ARRAY[p_partition], '{1}', p_sealed => '{f}');
+    v_ruled queen._ruled_group[] := queen._ruled_groups(r_push, ARRAY[p_payload], ARRAY[p_id], ARRAY[p_key], ARRAY[p_headers]);
+    r queen.push_row := (queen._push_by_rules(r_push, v_ruled, ARRAY[p_payload], ARRAY[p_id], ARRAY[p_key],
+        p_headers => ARRAY[p_headers]))[1];
     v_id uuid := coalesce(r.id_base, r.item_ids[1]);
 BEGIN
     IF r.code IS NOT NULL THEN

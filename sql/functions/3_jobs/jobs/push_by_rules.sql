@@ -1,4 +1,4 @@
--- These functions apply the rules of tasks to a call with groups of messages, whose arguments are those of log_push_v1. The
+-- These functions apply the rules of tasks to a call with groups of messages, whose arguments are those of _push. The
 -- caller passes the result of _ruled_groups to _push_by_rules.
 
 /*
@@ -8,15 +8,11 @@
  * Raises:    without p_accepted_at, as _jobs_of_messages.
  */
 CREATE OR REPLACE FUNCTION queen._ruled_groups(
-    p_tenant_id uuid,
-    p_queues text[],
-    p_partitions text[],
-    p_counts integer[],
+    r_push queen._push_request,
     p_payloads text[],
-    p_ids text[],
-    p_keys text[],
-    p_sealed boolean[],
-    p_headers text[],
+    p_ids text[] DEFAULT NULL,
+    p_keys text[] DEFAULT NULL,
+    p_headers text[] DEFAULT NULL,
     p_own_options boolean[] DEFAULT NULL,
     p_accepted_at timestamptz[] DEFAULT NULL
 ) RETURNS queen._ruled_group[]
@@ -26,43 +22,45 @@ DECLARE
     r_queue queen.queues;
     r_group queen._ruled_group;
     v_groups queen._ruled_group[];
-    v_ends integer[];
-    g integer;
+    v_ends integer[]; -- by group, its last item
+    v_partitions text[];
+    v_grp integer;
     v_from integer;
     v_to integer;
     v_is_ruled boolean;
 BEGIN
-    FOR r_task IN SELECT * FROM queen._message_rules(p_tenant_id, p_queues) LOOP
+    FOR r_task IN SELECT * FROM queen._message_rules(r_push.tenant_id, r_push.queues) LOOP
         CONTINUE WHEN r_task.rules = '{}';
         IF v_ends IS NULL THEN
-            PERFORM queen._check_push(p_queues, p_partitions, p_counts, p_payloads, p_ids, p_keys, p_trace_ids => NULL,
-                p_producer_subs => NULL, p_nonces => NULL, p_sealed => p_sealed, p_headers => p_headers);
-            v_ends := queen._running_sums(p_counts);
+            PERFORM queen._check_push(r_push, p_payloads, p_ids, p_keys, p_headers => p_headers);
+            v_partitions := r_push.partitions;
+            v_ends := queen._running_sums(r_push.counts);
         END IF;
-        FOREACH g IN ARRAY array_positions(p_queues, r_task.queue) LOOP
-            v_to := v_ends[g];
-            v_from := v_to - p_counts[g] + 1;
+        FOREACH v_grp IN ARRAY array_positions(r_push.queues, r_task.queue) LOOP
+            v_to := v_ends[v_grp];
+            v_from := v_to - r_push.counts[v_grp] + 1;
             v_is_ruled := false;
             FOR i IN v_from..v_to LOOP
-                v_is_ruled := p_own_options[i] IS NOT TRUE AND queen._needs_rules(r_task.rules, p_partitions[g], p_headers[i], p_payloads[i]);
+                v_is_ruled := p_own_options[i] IS NOT TRUE
+                    AND queen._needs_rules(r_task.rules, v_partitions[v_grp], p_headers[i], p_payloads[i]);
                 EXIT WHEN v_is_ruled;
             END LOOP;
             CONTINUE WHEN v_is_ruled IS NOT TRUE;
-            r_queue := queen._queue_of_task(p_tenant_id, r_task.queue);
+            r_queue := queen._queue_of_task(r_push.tenant_id, r_task.queue);
             r_group.sealed := r_queue.encryption_enabled IS TRUE;
-            CONTINUE WHEN p_sealed[g] <> r_group.sealed; -- _push refuses the group
+            CONTINUE WHEN r_push.sealed[v_grp] <> r_group.sealed; -- _push refuses the group
             r_group.queue := r_task.queue;
-            r_group.has_order := r_queue.ordered OR p_partitions[g] <> 'Default';
+            r_group.has_order := r_queue.ordered OR v_partitions[v_grp] <> 'Default';
             BEGIN
                 r_group.jobs := queen._jobs_of_messages(r_queue, r_task.rules, p_payloads[v_from:v_to],
-                    array_fill(p_partitions[g], ARRAY[p_counts[g]]), p_ids[v_from:v_to], p_keys[v_from:v_to], p_headers[v_from:v_to],
-                    p_own_options[v_from:v_to], p_accepted_at[g]);
+                    array_fill(v_partitions[v_grp], ARRAY[r_push.counts[v_grp]]), p_ids[v_from:v_to], p_keys[v_from:v_to],
+                    p_headers[v_from:v_to], p_own_options[v_from:v_to], p_accepted_at[v_grp]);
             EXCEPTION WHEN SQLSTATE 'QN400' OR SQLSTATE 'QN413' OR data_exception THEN
                 CONTINUE WHEN p_accepted_at IS NOT NULL;
                 RAISE;
             END;
-            v_groups := coalesce(v_groups, array_fill(NULL::queen._ruled_group, ARRAY[cardinality(p_queues)]));
-            v_groups[g] := r_group;
+            v_groups := coalesce(v_groups, array_fill(NULL::queen._ruled_group, ARRAY[cardinality(r_push.queues)]));
+            v_groups[v_grp] := r_group;
         END LOOP;
     END LOOP;
     RETURN v_groups;
@@ -158,20 +156,14 @@ END $$;
  * Locks:     as _push or _push_ruled_group, for one group after the other.
  */
 CREATE OR REPLACE FUNCTION queen._push_by_rules(
+    r_push queen._push_request,
     p_groups queen._ruled_group[],
-    p_queues text[],
-    p_partitions text[],
-    p_counts integer[],
     p_payloads text[],
-    p_ids text[],
-    p_keys text[],
-    p_nonces bigint[],
-    p_skip_locked boolean,
-    p_tenant_id uuid,
-    p_trace_ids text[],
-    p_producer_subs text[],
-    p_sealed boolean[],
-    p_headers text[]
+    p_ids text[] DEFAULT NULL,
+    p_keys text[] DEFAULT NULL,
+    p_trace_ids text[] DEFAULT NULL,
+    p_producer_subs text[] DEFAULT NULL,
+    p_headers text[] DEFAULT NULL
 ) RETURNS queen.push_row[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -180,30 +172,35 @@ DECLARE
     v_jobs queen._new_job[];
     r_row queen.push_row;
     v_rows queen.push_row[] := '{}';
+    v_queues text[];
+    v_partitions text[];
     v_from integer;
     v_to integer := 0;
     v_only_group text;
 BEGIN
     IF p_groups IS NULL AND (strpos(array_to_string(p_headers, ''), '"regent-for-group"') > 0) IS NOT TRUE THEN
-        RETURN queen._push(p_queues, p_partitions, p_counts, p_payloads, p_ids, p_keys, p_nonces, p_skip_locked, p_tenant_id,
-            p_trace_ids, p_producer_subs, p_sealed, p_headers);
+        RETURN queen._push(r_push, p_payloads, p_ids, p_keys, p_trace_ids, p_producer_subs, p_headers);
     END IF;
+    v_queues := r_push.queues;
+    v_partitions := r_push.partitions;
     -- A loop keeps the order of the groups that have the same partition.
-    FOR g IN 1..cardinality(p_queues) LOOP
+    FOR v_grp IN 1..cardinality(v_queues) LOOP
         v_from := v_to + 1;
-        v_to := v_to + p_counts[g];
-        CONTINUE WHEN p_counts[g] = 0;
-        r_group := p_groups[g];
+        v_to := v_to + r_push.counts[v_grp];
+        CONTINUE WHEN r_push.counts[v_grp] = 0;
+        r_group := p_groups[v_grp];
         v_only_group := CASE WHEN v_from = v_to THEN queen._loaded_for(p_headers[v_from]) END;
         IF v_only_group IS NOT NULL THEN
             p_headers[v_from] := queen._loaded_headers(p_headers[v_from], v_only_group);
         END IF;
         IF r_group.queue IS NULL THEN
-            FOREACH r_row IN ARRAY queen._push(p_queues[g:g], p_partitions[g:g], p_counts[g:g], p_payloads[v_from:v_to], p_ids[v_from:v_to],
-                p_keys[v_from:v_to], p_nonces[g:g], p_skip_locked, p_tenant_id, p_trace_ids[v_from:v_to], p_producer_subs[v_from:v_to],
-                p_sealed[g:g], p_headers[v_from:v_to])
+            FOREACH r_row IN ARRAY queen._push(
+                queen._new_push_request(r_push.tenant_id, ARRAY[v_queues[v_grp]], ARRAY[v_partitions[v_grp]], r_push.counts[v_grp:v_grp],
+                    r_push.nonces[v_grp:v_grp], r_push.sealed[v_grp:v_grp], r_push.skip_locked),
+                p_payloads[v_from:v_to], p_ids[v_from:v_to], p_keys[v_from:v_to], p_trace_ids[v_from:v_to], p_producer_subs[v_from:v_to],
+                p_headers[v_from:v_to])
             LOOP
-                r_row.grp := g - 1;
+                r_row.grp := v_grp - 1;
                 v_rows := array_append(v_rows, r_row);
             END LOOP;
         ELSE
@@ -211,17 +208,18 @@ BEGIN
             FOREACH r_job IN ARRAY r_group.jobs LOOP
                 r_job.trace_id := p_trace_ids[v_from + r_job.item - 1];
                 r_job.producer_sub := p_producer_subs[v_from + r_job.item - 1];
-                r_job.nonce := p_nonces[g];
+                r_job.nonce := r_push.nonces[v_grp];
                 IF v_only_group IS NOT NULL THEN
                     r_job.headers := queen._loaded_headers(r_job.headers, v_only_group);
                 END IF;
                 v_jobs := array_append(v_jobs, r_job);
             END LOOP;
             r_group.jobs := v_jobs;
-            v_rows := v_rows || queen._push_ruled_group(p_tenant_id, g - 1, r_group, p_skip_locked);
+            v_rows := v_rows || queen._push_ruled_group(r_push.tenant_id, v_grp - 1, r_group, r_push.skip_locked);
         END IF;
         IF v_only_group IS NOT NULL THEN
-            PERFORM queen._restrict_loaded(u, v_only_group) FROM unnest(v_rows) u WHERE u.grp = g - 1 AND u.status = 'queued' AND u.base_offset >= 0;
+            PERFORM queen._restrict_loaded(u, v_only_group) FROM unnest(v_rows) u
+            WHERE u.grp = v_grp - 1 AND u.status = 'queued' AND u.base_offset >= 0;
         END IF;
     END LOOP;
     RETURN v_rows;

@@ -39,11 +39,11 @@ BEGIN
     v_queues := array_fill(p_queue, ARRAY[cardinality(r.counts)]);
     v_ids := r.ids;
     PERFORM queen._check_priorities(p_tenant_id, v_queues, r.partitions, r.counts, r.headers);
-    v_rows := queen._push(v_queues, r.partitions, r.counts, r.payloads, queen._unless_all_null(r.ids), queen._unless_all_null(r.keys),
-        CASE WHEN r.nonces[1] IS NOT NULL THEN r.nonces END, p_skip_locked => false, p_tenant_id => p_tenant_id,
-            p_trace_ids => queen._unless_all_null(r.trace_ids),
-        p_producer_subs => queen._unless_all_null(r.subs), p_sealed => array_fill(p_sealed, ARRAY[cardinality(r.counts)]),
-            p_headers => queen._unless_all_null(r.headers));
+    v_rows := queen._push(
+        queen._new_push_request(p_tenant_id, v_queues, r.partitions, r.counts, CASE WHEN r.nonces[1] IS NOT NULL THEN r.nonces END,
+            array_fill(p_sealed, ARRAY[cardinality(r.counts)])),
+        r.payloads, queen._unless_all_null(r.ids), queen._unless_all_null(r.keys), queen._unless_all_null(r.trace_ids),
+        queen._unless_all_null(r.subs), queen._unless_all_null(r.headers));
     PERFORM queen._raise(u.code, u.error, 'p_sealed[0]') FROM unnest(v_rows) u WHERE u.code IS NOT NULL;
     PERFORM queen._record_expiries(v_rows, r.counts, r.expiries) WHERE array_remove(r.expiries, NULL) <> '{}';
     RETURN QUERY
@@ -61,8 +61,8 @@ DECLARE
     r_row queen.push_row;
 BEGIN
     PERFORM queen._check_priorities(p_tenant_id, ARRAY[p_queue], ARRAY[r_job.partition], '{1}', ARRAY[r_job.headers]);
-    r := queen._append_one(p_tenant_id, p_queue, r_job.partition, r_job.payload, r_job.id, r_job.message_key, r_job.headers, r_job.nonce,
-        p_skip_locked, r_job.trace_id::uuid, coalesce(r_job.producer_sub, p_producer_sub));
+    r := queen._append_one(p_tenant_id, p_queue, r_job.partition, r_job.payload, r_job.id, r_job.message_key, r_job.headers,
+        ROW(r_job.nonce, p_skip_locked, r_job.trace_id::uuid, coalesce(r_job.producer_sub, p_producer_sub))::queen._server_arguments);
     IF r.at IS NULL THEN
         RETURN NULL;
     ELSIF r_job.expires_at IS NOT NULL THEN

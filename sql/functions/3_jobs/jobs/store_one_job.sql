@@ -51,15 +51,14 @@ RETURNS queen.enqueued_job_v2
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();
-    r_appended queen._appended := queen._append_one(p_tenant_id, p_queue, p_key, p_payload, p_id, p_key => NULL, p_headers => p_headers,
-        p_nonce => NULL, p_skip_locked => false, p_trace_id => NULL, p_producer_sub => NULL);
+    r_appended queen._appended := queen._append_one(p_tenant_id, p_queue, p_key, p_payload, p_id, p_key => NULL, p_headers => p_headers);
     r_row queen.push_row;
     v_reference text;
 BEGIN
     IF r_appended.at IS NULL THEN
         IF NOT queen._is_bad_name(p_key) THEN -- the name of an existing partition needs no check
-            r_row := (queen._push_one_group(p_tenant_id, p_queue, p_key, ARRAY[p_payload], queen._array_of(p_id), p_keys => NULL,
-                p_headers => queen._array_of(p_headers)))[1];
+            r_row := (queen._push_one_group(queen._new_push_request(p_tenant_id, ARRAY[p_queue], ARRAY[p_key], '{1}'),
+                ARRAY[p_payload], queen._array_of(p_id), p_headers => queen._array_of(p_headers)))[1];
         END IF;
         IF r_row.status IS NOT NULL AND r_row.code IS NULL THEN
             r_appended.partition := queen._partition_name(r_row.partition_id);

@@ -38,6 +38,7 @@ DECLARE
     r_row queen.push_row;
     v_rows queen.push_row[];
     v_at integer;
+    r_push queen._push_request;
     v_ruled queen._ruled_group[];
 BEGIN
     PERFORM queen._require_read_committed();
@@ -63,14 +64,12 @@ BEGIN
         PERFORM queen._decide_marked(queen._tenant(p_tenant_id), p_queues, p_counts, p_own_options, p_skip_locked => false);
         p_headers := queen._check_own_pushes(queen._tenant(p_tenant_id), p_queues, p_partitions, p_counts, p_payloads, p_headers,
             p_own_options, p_may_refuse => false);
+        r_push := queen._new_push_request(queen._tenant(p_tenant_id), p_queues, p_partitions, p_counts, p_sealed => p_sealed);
         -- The time of a reference is a minute before the server accepted the message.
-        v_ruled := queen._ruled_groups(queen._tenant(p_tenant_id), p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys,
-            p_sealed, p_headers, p_own_options, ARRAY(
-                SELECT least(p_reference_times[g] + interval '1 minute', clock_timestamp()) FROM generate_subscripts(p_queues, 1) g));
-        v_rows := queen._push_by_rules(v_ruled, p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, p_nonces => NULL,
-            p_skip_locked => false,
-            p_tenant_id => queen._tenant(p_tenant_id), p_trace_ids => NULL, p_producer_subs => p_producer_subs, p_sealed => p_sealed,
-                p_headers => p_headers);
+        v_ruled := queen._ruled_groups(r_push, p_payloads, p_transaction_ids, p_keys, p_headers, p_own_options, ARRAY(
+            SELECT least(p_reference_times[g] + interval '1 minute', clock_timestamp()) FROM generate_subscripts(p_queues, 1) g));
+        v_rows := queen._push_by_rules(r_push, v_ruled, p_payloads, p_transaction_ids, p_keys, p_producer_subs => p_producer_subs,
+            p_headers => p_headers);
         FOREACH r_row IN ARRAY coalesce(v_rows, '{}') LOOP
             IF r_row.status = 'failed' THEN
                 PERFORM queen._raise(r_row.code, r_row.error);

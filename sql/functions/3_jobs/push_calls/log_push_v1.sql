@@ -44,7 +44,9 @@ DECLARE
     r_appended queen._appended;
     r_row queen.push_row;
     v_rows queen.push_row[];
-    v_is_single boolean; -- the call has one valid group without encryption
+    v_is_single boolean := cardinality(p_queues) = 1 AND p_counts[1] > 0 AND p_sealed[1] IS NOT TRUE; -- one group without encryption
+    v_is_checked boolean;
+    r_push queen._push_request;
     v_ruled queen._ruled_group[];
 BEGIN
     IF p_own_options IS NOT NULL THEN
@@ -52,43 +54,53 @@ BEGIN
             PERFORM queen._raise_unequal('p_own_options');
         END IF;
     END IF;
-    IF p_headers IS NOT NULL THEN
-        PERFORM queen._check_priorities(queen._tenant(p_tenant_id), p_queues, p_partitions, p_counts, p_headers)
-        WHERE queen._check_push(p_queues, p_partitions, p_counts, p_payloads, p_ids => NULL, p_keys => NULL, p_trace_ids => NULL,
-            p_producer_subs => NULL, p_nonces => NULL, p_sealed => NULL, p_headers => p_headers);
+    p_tenant_id := queen._tenant(p_tenant_id);
+
+    -- Check what is needed before _push, which checks everything.
+    IF p_counts = '{1}' AND p_trace_ids IS NULL THEN
+        v_is_checked := queen._is_one_message(p_queues, p_partitions, p_payloads, p_nonces, p_sealed, p_transaction_ids, p_keys,
+            p_producer_subs, p_headers);
     END IF;
-    v_is_single := cardinality(p_queues) = 1 AND p_counts[1] > 0 AND p_sealed[1] IS NOT TRUE
-        AND queen._check_push(p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, p_trace_ids,
-            p_producer_subs, p_nonces, p_sealed, p_headers);
+    IF v_is_checked IS NOT TRUE THEN
+        r_push := queen._new_push_request(p_tenant_id, p_queues, p_partitions, p_counts, p_nonces, p_sealed, p_skip_locked);
+        IF v_is_single THEN
+            v_is_checked := queen._check_push(r_push, p_payloads, p_transaction_ids, p_keys, p_trace_ids, p_producer_subs, p_headers);
+        ELSIF p_headers IS NOT NULL THEN
+            PERFORM queen._check_push(r_push, p_payloads, p_headers => p_headers);
+        END IF;
+    END IF;
     IF p_headers IS NOT NULL THEN
+        PERFORM queen._check_priorities(p_tenant_id, p_queues, p_partitions, p_counts, p_headers);
         v_is_single := v_is_single AND queen._loaded_for(p_headers[1]) IS NULL;
     END IF;
-    p_tenant_id := queen._tenant(p_tenant_id);
+
+    -- Store the messages, by the short path if possible.
     IF v_is_single AND p_counts[1] = 1 THEN
-        r_appended := queen._append_one(p_tenant_id, p_queues[1], p_partitions[1], p_payloads[1], p_transaction_ids[1],
-            p_keys[1], p_headers[1], p_nonces[1], p_skip_locked, p_trace_ids[1]::uuid, p_producer_subs[1], p_own_options[1] IS NOT TRUE);
+        r_appended := queen._append_one(p_tenant_id, p_queues[1], p_partitions[1], p_payloads[1], p_transaction_ids[1], p_keys[1],
+            p_headers[1], ROW(p_nonces[1], p_skip_locked, p_trace_ids[1]::uuid, p_producer_subs[1])::queen._server_arguments,
+            p_checks_rules => p_own_options[1] IS NOT TRUE);
     END IF;
     IF r_appended.at IS NOT NULL THEN
         RETURN NEXT ROW(0, 'queued', r_appended.partition_id, r_appended.at, r_appended.message_id, r_appended.created_at,
             1, 0, CASE WHEN r_appended.partition <> p_partitions[1] THEN '{0}'::integer[] END, NULL, NULL, NULL,
             NULL, r_appended.referenced_partition, NULL)::queen.push_row;
     ELSE
+        IF r_push.tenant_id IS NULL THEN -- one message has not needed it so far
+            r_push := queen._new_push_request(p_tenant_id, p_queues, p_partitions, p_counts, p_nonces, p_sealed, p_skip_locked);
+        END IF;
         IF true = ANY (p_own_options) THEN
             PERFORM queen._decide_marked(p_tenant_id, p_queues, p_counts, p_own_options, p_skip_locked);
             p_headers := queen._check_own_pushes(p_tenant_id, p_queues, p_partitions, p_counts, p_payloads, p_headers, p_own_options,
                 p_may_refuse => true);
         END IF;
         IF (true = ALL (p_own_options)) IS NOT TRUE THEN
-            v_ruled := queen._ruled_groups(p_tenant_id, p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys,
-                p_sealed, p_headers, p_own_options);
+            v_ruled := queen._ruled_groups(r_push, p_payloads, p_transaction_ids, p_keys, p_headers, p_own_options);
         END IF;
         IF v_is_single AND v_ruled IS NULL THEN
-            v_rows := queen._push_one_group(p_tenant_id, p_queues[1], p_partitions[1], p_payloads,
-                queen._unless_all_null(p_transaction_ids), p_keys, p_nonces[1], p_skip_locked, p_trace_ids,
-                p_producer_subs, p_sealed[1], p_headers);
+            v_rows := queen._push_one_group(r_push, p_payloads, queen._unless_all_null(p_transaction_ids), p_keys, p_trace_ids,
+                p_producer_subs, p_headers);
         ELSE
-            v_rows := queen._push_by_rules(v_ruled, p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, p_nonces,
-                p_skip_locked, p_tenant_id, p_trace_ids, p_producer_subs, p_sealed, p_headers);
+            v_rows := queen._push_by_rules(r_push, v_ruled, p_payloads, p_transaction_ids, p_keys, p_trace_ids, p_producer_subs, p_headers);
         END IF;
     END IF;
     IF p_call_id IS NOT NULL THEN

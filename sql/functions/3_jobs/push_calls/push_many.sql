@@ -61,8 +61,8 @@ BEGIN
         END IF;
     END IF;
     IF v_partitions[1] COLLATE "C" = ALL (v_partitions) THEN
-        v_rows := queen._push_one_group(v_tenant, p_queue, v_partitions[1], v_payloads,
-            p_transaction_ids, p_keys, p_headers => v_headers);
+        v_rows := queen._push_one_group(queen._new_push_request(v_tenant, ARRAY[p_queue], ARRAY[v_partitions[1]], ARRAY[v_items]),
+            v_payloads, p_transaction_ids, p_keys, p_headers => v_headers);
     ELSE
         SELECT array_agg(s.item), array_agg(s.name) FILTER (WHERE s.first), array_agg(s.size) FILTER (WHERE s.first)
         INTO v_order, v_partitions, v_counts
@@ -79,10 +79,9 @@ BEGIN
             PERFORM queen._check_name(v_partitions[1], 'partition'); -- a single NULL for all payloads
         END IF;
         v_starts := 0 || queen._running_sums(v_counts);
-        v_rows := queen._push(array_fill(p_queue, ARRAY[cardinality(v_counts)]), v_partitions, v_counts,
+        v_rows := queen._push(queen._new_push_request(v_tenant, array_fill(p_queue, ARRAY[cardinality(v_counts)]), v_partitions, v_counts),
             queen._pick(v_payloads, v_order), queen._pick(p_transaction_ids, v_order), queen._pick(p_keys, v_order),
-            p_nonces => NULL, p_skip_locked => false, p_tenant_id => v_tenant, p_trace_ids => NULL, p_producer_subs => NULL,
-                p_sealed => NULL, p_headers => queen._pick(v_headers, v_order));
+            p_headers => queen._pick(v_headers, v_order));
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);
 

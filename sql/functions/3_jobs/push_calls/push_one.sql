@@ -42,8 +42,7 @@ BEGIN
             RETURN r_job;
         END IF;
     END IF;
-    r_appended := queen._append_one(v_tenant, p_queue, p_partition, v_payload, p_transaction_id, p_key, v_headers, p_nonce => NULL,
-        p_skip_locked => false, p_trace_id => NULL, p_producer_sub => NULL, p_checks_rules => true);
+    r_appended := queen._append_one(v_tenant, p_queue, p_partition, v_payload, p_transaction_id, p_key, v_headers, p_checks_rules => true);
     IF r_appended.at IS NOT NULL THEN
         v_timeout := set_config('lock_timeout', v_timeout, true);
         RETURN ROW(0, 'queued', r_appended.message_id, r_appended.transaction_id, r_appended.at,
@@ -56,8 +55,8 @@ BEGIN
         v_timeout := set_config('lock_timeout', v_timeout, true);
         RETURN r_job;
     END IF;
-    r_row := (queen._push_one_group(v_tenant, p_queue, p_partition, ARRAY[v_payload], queen._array_of(p_transaction_id),
-        queen._array_of(p_key), p_headers => queen._array_of(v_headers)))[1];
+    r_row := (queen._push_one_group(queen._new_push_request(v_tenant, ARRAY[p_queue], ARRAY[p_partition], '{1}'),
+        ARRAY[v_payload], queen._array_of(p_transaction_id), queen._array_of(p_key), p_headers => queen._array_of(v_headers)))[1];
     IF r_row.code IS NOT NULL THEN
         PERFORM queen._raise(r_row.code, r_row.error);
     ELSIF r_row.items IS NOT NULL THEN

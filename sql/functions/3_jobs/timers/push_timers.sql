@@ -42,6 +42,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r record;
     v_ends integer[];
+    r_push queen._push_request;
     v_rows queen.push_row[];
 BEGIN
     WITH due AS (
@@ -76,10 +77,12 @@ BEGIN
             GROUP BY 1, 2, 3 ORDER BY 1, 2, 3
         ) g
     ) groups;
-    v_rows := queen._push_groups(r.queues, r.partitions, r.counts, r.payloads, r.ids, queen._unless_all_null(r.keys),
-        p_nonces => NULL, p_skip_locked => p_skip_locked, p_tenant_id => p_tenant_id, p_trace_ids => NULL,
-            p_producer_subs => queen._unless_all_null(r.subs), p_sealed => r.sealed, p_message_ids => r.message_ids,
-        p_headers => queen._unless_all_null(r.headers), p_of_timers => true, p_is_chosen => r.is_chosen);
+    r_push := queen._new_push_request(p_tenant_id, r.queues, r.partitions, r.counts, p_sealed => r.sealed, p_skip_locked => p_skip_locked);
+    r_push.of_timers := true;
+    r_push.deduplicates := r.message_ids IS NULL;
+    r_push.is_chosen := r.is_chosen;
+    v_rows := queen._push_groups(r_push, r.payloads, r.ids, queen._unless_all_null(r.keys),
+        p_producer_subs => queen._unless_all_null(r.subs), p_headers => queen._unless_all_null(r.headers), p_message_ids => r.message_ids);
     IF array_remove(r.expiries, NULL) <> '{}' THEN
         PERFORM queen._record_expiries(v_rows, r.counts, r.expiries);
     END IF;

@@ -41,6 +41,7 @@ DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_state_ops integer := coalesce(cardinality(p_state_keys), 0);
     v_pushes boolean := greatest(cardinality(p_queues), cardinality(p_counts), cardinality(p_payloads), 0) > 0;
+    r_push queen._push_request := queen._new_push_request(v_tenant, p_queues, p_partitions, p_counts, p_sealed => p_sealed);
     r_targets queen._spread_groups;
     v_ruled queen._ruled_group[];
     v_queue text;
@@ -61,17 +62,14 @@ BEGIN
     ELSIF p_ack_count < 0 THEN
         PERFORM queen._raise('QN400', 'ack.count must not be negative', 'ack.count');
     ELSIF v_pushes THEN
-        PERFORM queen._check_push(p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, p_trace_ids => NULL,
-            p_producer_subs => NULL,
-            p_nonces => NULL, p_sealed => p_sealed, p_headers => p_headers);
+        PERFORM queen._check_push(r_push, p_payloads, p_transaction_ids, p_keys, p_headers => p_headers);
         PERFORM queen._check_priorities(v_tenant, p_queues, p_partitions, p_counts, p_headers);
     END IF;
     IF p_lock_timeout_ms > 0 THEN
         PERFORM set_config('lock_timeout', p_lock_timeout_ms::text, true);
     END IF;
     IF v_pushes THEN
-        v_ruled := queen._ruled_groups(v_tenant, p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys,
-            p_sealed, p_headers);
+        v_ruled := queen._ruled_groups(r_push, p_payloads, p_transaction_ids, p_keys, p_headers);
         PERFORM queen._reserve_ruled_keys(v_tenant, v_ruled);
     END IF;
     r_targets := queen._spread(v_tenant, p_queues, p_partitions, p_counts, p_transaction_ids, p_keys, p_nonces => NULL,
@@ -80,11 +78,10 @@ BEGIN
     v_queue := queen._lock_stream_state(v_tenant, p_query_id, p_partition_id, r_targets.queues, r_targets.partitions);
 
     IF v_pushes THEN
+        r_push.nonces := r_targets.call_nonces;
         v_pushed := queen._stream_push_results(p_queues, p_partitions,
-            queen._push_by_rules(v_ruled, p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, r_targets.call_nonces,
-                p_skip_locked => false, p_tenant_id => v_tenant, p_trace_ids => NULL,
-                p_producer_subs => CASE WHEN p_producer_sub IS NOT NULL
-                    THEN array_fill(p_producer_sub, ARRAY[cardinality(p_payloads)]) END, p_sealed => p_sealed, p_headers => p_headers));
+            queen._push_by_rules(r_push, v_ruled, p_payloads, p_transaction_ids, p_keys, p_headers => p_headers,
+                p_producer_subs => CASE WHEN p_producer_sub IS NOT NULL THEN array_fill(p_producer_sub, ARRAY[cardinality(p_payloads)]) END));
     END IF;
     IF p_lease_id IS NOT NULL THEN
         v_acked := queen._stream_ack(p_partition_id, coalesce(p_consumer_group, '__QUEUE_MODE__'), p_lease_id,

@@ -2,9 +2,11 @@
  * Applies key-value operations, timer operations, pushes and acks, in this order and all or nothing. p_kv and
  * p_kv_limits are the arguments of log_kv_apply_v2, and p_timers is that of log_apply_timers_v1.
  *
- * Locks:     key-value rows, timer rows, then as _push_and_ack.
+ * Locks:     key-value rows, timer rows, unique keys, missing queues and partitions, partitions in id order, the ids of jobs,
+ *            then cursors.
  * Isolation: READ COMMITTED only.
- * Raises:    as the three functions.
+ * Raises:    QN400; 23505 'QDUP: ...' for a duplicate id; QN409 'QTXN: ...' for a rejected ack, and QN409 for an encryption
+ *            mismatch; 40001; 55P03; and the errors of the key-value and timer operations.
  */
 CREATE OR REPLACE FUNCTION queen.log_transaction_v2(
     p_queues text[],
@@ -51,10 +53,12 @@ BEGIN
     RETURN QUERY
     SELECT t.kind, t.item, t.success, t.message_id, t.duplicate, t.partition_id, t."offset", t.lease_released, t.dlq, t.noop,
            NULL::text, NULL::text, NULL::timestamptz, NULL::jsonb, t.referenced_partition, t.reference
-    FROM queen._push_and_ack(p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_ack_partition_ids,
-        p_ack_groups, p_ack_lease_ids, p_ack_counts, p_ack_transaction_ids, p_ack_statuses, p_ack_errors,
-        p_required_leases, p_require_lease, p_keys, p_trace_ids, p_nonces, p_lock_timeout_ms, p_tenant_id, p_sealed,
-        p_producer_sub, p_headers) t;
+    FROM queen._push_and_ack(
+        queen._new_push_request(queen._tenant(p_tenant_id), p_queues, p_partitions, p_counts, p_nonces, p_sealed),
+        p_payloads, p_transaction_ids, p_keys, p_trace_ids, p_producer_sub, p_headers,
+        ROW(p_ack_partition_ids, p_ack_groups, p_ack_lease_ids, p_ack_counts, p_ack_transaction_ids, p_ack_statuses, p_ack_errors,
+            p_required_leases, p_require_lease)::queen._transaction_ack_request,
+        p_lock_timeout_ms) t;
 END $$;
 COMMENT ON FUNCTION queen.log_transaction_v2(text[], text[], integer[], text[], text[], uuid[], text[], text[],
     integer[], text[], text[], text[], text[], boolean, text[], text[], bigint[], integer, uuid, boolean[], text, jsonb,

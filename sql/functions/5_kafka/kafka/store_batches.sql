@@ -73,7 +73,7 @@ BEGIN
     IF v_groups IS NOT NULL THEN
         PERFORM queen._append_groups(v_groups, ARRAY(
                 SELECT (SELECT p.ctid FROM queen.log_partitions p WHERE p.id = g.partition_id) FROM unnest(v_groups) g),
-            p_payloads, p_ids => NULL, p_keys => p_keys, p_trace_ids => NULL, p_producer_subs => p_producer_subs, p_message_ids => NULL,
-                p_headers => p_headers, p_max_times => v_max_times);
+            queen._new_append_options(p_max_times => v_max_times),
+            p_payloads, p_keys => p_keys, p_producer_subs => p_producer_subs, p_headers => p_headers);
     END IF;
 END $$;

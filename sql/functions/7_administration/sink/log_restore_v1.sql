@@ -27,7 +27,8 @@ SET search_path = queen, pg_catalog, pg_temp
 AS $$
 DECLARE
     v_tenant uuid := queen._current_tenant();
-    v_queues text[] := array_fill(p_queue, ARRAY[coalesce(cardinality(p_partitions), 0)]);
+    r_push queen._push_request := queen._new_push_request(v_tenant,
+        array_fill(p_queue, ARRAY[coalesce(cardinality(p_partitions), 0)]), p_partitions, p_counts);
     r_queue queen.queues;
     v_rows queen.push_row[];
     v_position bigint;
@@ -35,8 +36,7 @@ DECLARE
 BEGIN
     PERFORM queen._require_read_committed();
     PERFORM queen._check_name(p_queue, 'queue'), queen._check_name(p_source, 'p_source');
-    PERFORM queen._check_push(v_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, p_trace_ids,
-        p_producer_subs, p_nonces => NULL, p_sealed => NULL, p_headers => p_headers);
+    PERFORM queen._check_push(r_push, p_payloads, p_transaction_ids, p_keys, p_trace_ids, p_producer_subs, p_headers);
     PERFORM queen._check_items(p_transaction_ids, p_keys), queen._check_surrogates(p_payloads::json[]);
     -- The limits of _headers_text do not apply, because Regent may have added headers.
     IF EXISTS (
@@ -68,10 +68,9 @@ BEGIN
             p_keys, p_trace_ids, p_producer_subs, p_headers);
     ELSIF cardinality(p_payloads) > 0 THEN
         -- The ids in spread partitions count for Default, even if the queue will only be spread when its task is defined.
-        v_rows := queen._push_groups(v_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, p_nonces => NULL,
-            p_skip_locked => false, p_tenant_id => v_tenant, p_trace_ids => p_trace_ids, p_producer_subs => p_producer_subs,
-                p_sealed => NULL, p_message_ids => '{}', p_headers => p_headers,
-            p_is_chosen => ARRAY(SELECT queen._is_default_or_spread(n) FROM unnest(p_partitions) n));
+        r_push.is_chosen := ARRAY(SELECT queen._is_default_or_spread(n) FROM unnest(p_partitions) n);
+        r_push.deduplicates := false;
+        v_rows := queen._push_groups(r_push, p_payloads, p_transaction_ids, p_keys, p_trace_ids, p_producer_subs, p_headers);
     END IF;
     PERFORM queen._raise('QN409', format('queue "%s" is encrypted, but the archive holds plaintext', p_queue))
     FROM unnest(v_rows) r WHERE r.status = 'failed';
