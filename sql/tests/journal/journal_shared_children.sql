@@ -39,7 +39,8 @@ BEGIN
         PERFORM pg_temp.spawn(q, v_task, '{1}', CASE WHEN r.child = 'delayed' THEN '{"uniqueKey": "k", "delayMs": 3600000}' ELSE '{"uniqueKey": "k"}' END::jsonb);
         PERFORM pg_temp.take(v_task) WHERE r.child = 'running';
         -- As over HTTP, where no run needs to follow a commit.
-        SELECT * INTO v_handle FROM queen._store_jobs(queen._tenant(NULL), v_task, queen._parse_jobs('{2}', '{"uniqueKey": "k"}', NULL, 1), false, NULL);
+        SELECT * INTO v_handle FROM queen._store_jobs(queen._tenant(NULL), v_task, queen._parse_jobs('{2}', '{"uniqueKey": "k"}', NULL, 1),
+            p_in_transaction => false, p_sealed => false, p_producer_sub => NULL, p_finds_canceling => true, p_awaits_keys => false);
         PERFORM pg_temp.is(v_handle.duplicate, true, q);
         PERFORM pg_temp.run_checks() WHERE r.request = 'checked';
         IF r.parent = 'canceled' THEN

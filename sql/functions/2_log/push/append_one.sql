@@ -1,13 +1,13 @@
 /*
- * The short path of _push_one_group for one unencrypted message. The comments of _lock_pooled, _append_groups and
- * _write_segments explain its steps. Returns NULL, having stored no message, if the partition is missing or busy, if the
- * message may be a duplicate, if the clock has stepped back, if the queue's kind is undecided, and above READ COMMITTED.
- * It also does so if the message needs _check_own_call, or with p_checks_rules the rules of a task.
+ * The short path for one unencrypted message. The comments of _lock_pooled, _append_groups and _write_segments explain its
+ * phases. Returns NULL, having stored no message, if the partition is missing or busy, if the message may be a duplicate, if
+ * the clock has stepped back, if the queue's kind is undecided, and above READ COMMITTED. It also does so if the message
+ * needs _check_own_call, or with p_checks_rules the rules of a task.
  *
  * PostgreSQL sets up each expression anew in every transaction, which costs more than evaluating it. Conditions are
- * therefore nested, so that a push reaches few operators.
+ * therefore nested, so that a push reaches few operators. The phases are not functions, because each call would add to that.
  *
- * Locks:     one partition and one id, as log_push_v1.
+ * Locks:     one partition, then the message's row in job_ids if it needs one.
  */
 CREATE OR REPLACE FUNCTION queen._append_one(
     p_tenant_id uuid,
@@ -23,34 +23,38 @@ CREATE OR REPLACE FUNCTION queen._append_one(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_nonce bigint := r_server.nonce;
+    -- The queue.
     v_queue_id uuid;
     v_window integer;
     v_ever_spread boolean;
     v_spread integer;
     v_numbered integer;
     v_ordered boolean;
-    v_number integer; -- of a spread partition
     v_is_task boolean;
     v_kind text;
-    v_checks_own_calls boolean;
     v_recorded_from timestamptz;
-    v_is_own boolean; -- the id needs a row in job_ids
-    v_id_hash uuid;
-    v_referenced text;
+    v_checks_own_calls boolean;
+    -- The partition.
+    v_number integer; -- of a spread partition
+    v_referenced text; -- the partition that the job's reference must name
     r_locked record;
     r_partition queen.log_partitions;
     v_tail bigint; -- the base offset of the last segment, if the partition's row is behind it
+    v_highest_id text COLLATE "C";
+    -- The message. The first three are those of the last segment at first.
     v_offset bigint;
-    v_stamp timestamptz;
-    v_cum bigint;
-    v_high text COLLATE "C";
+    v_created_at timestamptz;
+    v_cum_bytes bigint;
+    v_bytes bigint;
     v_id_base uuid;
     v_id text COLLATE "C";
     v_prefix text COLLATE "C";
-    v_hash bigint;
+    v_hash bigint; -- for the partition's index
     v_out_of_order boolean;
-    v_bytes bigint;
+    v_is_own boolean; -- the id needs a row in job_ids
+    v_id_hash uuid; -- for that row
 BEGIN
+    -- 1. Read the queue, and decline what needs the general code.
     SELECT q.id, q.dedup_window_seconds, q.ever_spread, q.spread_partitions, q.numbered_partitions, q.ordered, q.records_completions,
         q.kind, q.ids_recorded_from, q.checks_own_calls
     INTO v_queue_id, v_window, v_ever_spread, v_spread, v_numbered, v_ordered, v_is_task, v_kind, v_recorded_from, v_checks_own_calls
@@ -70,6 +74,8 @@ BEGIN
             RETURN NULL;
         END IF;
     END IF;
+
+    -- 2. Choose the partition.
     IF v_ever_spread THEN
         IF p_partition = 'Default' THEN
             IF NOT v_ordered OR v_spread + v_numbered > 0 THEN
@@ -80,7 +86,7 @@ BEGIN
             END IF;
         END IF;
     END IF;
-    IF p_id IS NOT NULL THEN -- as _own_ids and _pool_own_ids
+    IF p_id IS NOT NULL THEN -- an id that the application has chosen for a job may lead to the id pool
         IF v_kind = 'log' THEN
             v_is_own := false;
         ELSIF v_number IS NULL THEN
@@ -95,7 +101,8 @@ BEGIN
             END IF;
         END IF;
     END IF;
-    -- The lookup is that of _named_partition.
+
+    -- 3. Lock the partition, and read where it ends. The lookup is that of _named_partition.
     IF r_server.skip_locked THEN
         SELECT p AS partition INTO r_locked FROM queen.log_partitions p
         WHERE p.queue_id = v_queue_id AND p.name BETWEEN p_partition AND p_partition
@@ -110,23 +117,25 @@ BEGIN
     END IF;
     r_partition := r_locked.partition;
     IF NOT r_partition.settled THEN
-        SELECT s.base_offset, s.end_offset, s.created_at, s.cum_bytes INTO v_tail, v_offset, v_stamp, v_cum
+        SELECT s.base_offset, s.end_offset, s.created_at, s.cum_bytes INTO v_tail, v_offset, v_created_at, v_cum_bytes
         FROM queen.log_segments s WHERE s.partition_id = r_partition.id AND s.base_offset >= r_partition.log_start
         ORDER BY s.base_offset DESC LIMIT 1;
     END IF;
-    SELECT t.high INTO v_high FROM queen.log_txns t
+    SELECT t.high INTO v_highest_id FROM queen.log_txns t
     WHERE t.partition_id = r_partition.id AND t.base_offset >= greatest(r_partition.txns_start, v_tail)
     ORDER BY t.base_offset DESC LIMIT 1;
-    v_stamp := greatest(clock_timestamp(), now(), queen._clock_floor(),
-        greatest(r_partition.last_stamp, v_stamp) + interval '1 microsecond');
-    PERFORM FROM queen.clock_marks m WHERE m.marked_at > v_stamp;
+
+    -- 4. Give the message its time, ids and offset.
+    v_created_at := greatest(clock_timestamp(), now(), queen._clock_floor(),
+        greatest(r_partition.last_stamp, v_created_at) + interval '1 microsecond');
+    PERFORM FROM queen.clock_marks m WHERE m.marked_at > v_created_at;
     IF FOUND THEN
         RETURN NULL;
     END IF;
     IF v_number IS NOT NULL THEN
         v_nonce := v_nonce + v_number;
     END IF;
-    v_id_base := queen._id_base(v_stamp, v_nonce);
+    v_id_base := queen._id_base(v_created_at, v_nonce);
     IF p_id IS NULL THEN
         v_id := v_id_base;
         v_prefix := v_id;
@@ -136,42 +145,46 @@ BEGIN
     END IF;
     v_hash := hashtextextended(v_id, queen._id_seed(r_partition.id));
     v_offset := greatest(r_partition.last_offset, v_offset) + 1;
+
+    -- 5. Record its id, and decline if it may be a duplicate.
     IF v_is_own THEN
         v_id_hash := queen._id_hash(v_queue_id, p_id);
         IF NOT queen._insert_one_id(p_id, v_id_hash,
             queen._id_scope(r_partition.id, v_number IS NOT NULL OR p_partition = 'Default', p_key),
-            v_queue_id, r_partition.id, v_offset, v_stamp, r_server.skip_locked) THEN
+            v_queue_id, r_partition.id, v_offset, v_created_at, r_server.skip_locked) THEN
             RETURN NULL;
         END IF;
     END IF;
-    IF v_prefix <= coalesce(v_high, '') THEN
+    IF v_prefix <= coalesce(v_highest_id, '') THEN
         v_out_of_order := queen._write_one_hash(r_partition.id, r_partition.txns_start, v_prefix, v_hash, v_id_base,
             v_offset, v_window > 0 AND p_id IS NOT NULL);
-        IF v_out_of_order IS NULL THEN
+        IF v_out_of_order IS NULL THEN -- it may be a duplicate
             DELETE FROM queen.job_ids k -- the rows of _insert_one_id
             WHERE v_is_own AND k.hash = v_id_hash AND (k.scope = 0 OR k.partition_id = r_partition.id AND k."offset" = v_offset);
             RETURN NULL;
         END IF;
     END IF;
+
+    -- 6. Write the segment and its sidecar, announce them, and update the partition's row if that is due.
     v_bytes := octet_length(p_payload);
     IF coalesce(p_id, p_key, p_headers) IS NOT NULL THEN
         v_bytes := v_bytes + octet_length(concat(p_id, p_key, p_headers));
     END IF;
-    v_cum := coalesce(v_cum, r_partition.last_cum) + v_bytes;
+    v_cum_bytes := coalesce(v_cum_bytes, r_partition.last_cum) + v_bytes;
     INSERT INTO queen.log_segments (partition_id, base_offset, end_offset, created_at, id_base, frames, bytes,
         orig_bytes, cum_bytes, payloads, transaction_ids, keys, headers, trace_ids, producer_subs)
-    VALUES (r_partition.id, v_offset, v_offset, v_stamp, v_id_base, 1, v_bytes, v_bytes, v_cum, ARRAY[p_payload],
+    VALUES (r_partition.id, v_offset, v_offset, v_created_at, v_id_base, 1, v_bytes, v_bytes, v_cum_bytes, ARRAY[p_payload],
         queen._array_of(p_id), queen._array_of(p_key), queen._array_of(p_headers), queen._array_of(r_server.trace_id),
         queen._array_of(r_server.producer_sub));
     INSERT INTO queen.log_txns (partition_id, base_offset, end_offset, created_at, hashes, lo, hi, high, out_of_order)
-    VALUES (r_partition.id, v_offset, v_offset, v_stamp, ARRAY[v_hash], v_prefix, v_prefix, greatest(v_high, v_prefix),
+    VALUES (r_partition.id, v_offset, v_offset, v_created_at, ARRAY[v_hash], v_prefix, v_prefix, greatest(v_highest_id, v_prefix),
         v_out_of_order IS TRUE);
     IF queen._may_notify() THEN
         PERFORM queen._notify_push(r_partition.id, v_offset);
     END IF;
     IF r_partition.settled OR r_partition.oldest_live_at IS NULL OR r_partition.oldest_txn_at IS NULL
-       OR v_stamp > r_partition.last_write_at + interval '1 second' THEN
-        PERFORM queen._record_head(r_partition.id, v_offset, v_stamp, v_cum);
+       OR v_created_at > r_partition.last_write_at + interval '1 second' THEN
+        PERFORM queen._record_head(r_partition.id, v_offset, v_created_at, v_cum_bytes);
     END IF;
-    RETURN ROW(r_partition.id, r_partition.name, v_offset, v_id_base, v_id, v_stamp, v_is_task, v_referenced)::queen._appended;
+    RETURN ROW(r_partition.id, r_partition.name, v_offset, v_id_base, v_id, v_created_at, v_is_task, v_referenced)::queen._appended;
 END $$;

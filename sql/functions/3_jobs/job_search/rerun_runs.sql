@@ -46,7 +46,8 @@ BEGIN
         bool_or(NOT j.duplicate AND (queen._parse_reference(j.reference))."offset" > r_jobs.replaced[j.item + 1] + 1)
     INTO r.changed, v_is_overtaken
     FROM queen._store_jobs(f.tenant_id, r_queue.name, queen._parse_jobs(r_jobs.payloads, r_jobs.options, v_rules, 5000),
-        nullif(r_queue.encryption_enabled, false), p_producer_sub => NULL) j;
+        p_in_transaction => r_queue.encryption_enabled IS NOT TRUE, p_sealed => r_queue.encryption_enabled IS TRUE,
+        p_producer_sub => NULL, p_finds_canceling => true, p_awaits_keys => false) j;
     IF v_is_overtaken THEN -- the old request would replace the new one
         RAISE lock_not_available USING MESSAGE = 'a key has got a newer job during the step; repeat the step';
     END IF;

@@ -27,8 +27,8 @@ BEGIN
         v_rules := queen._job_rules(v_tenant, p_queue);
     END IF;
     RETURN QUERY SELECT *
-        FROM queen._store_jobs(v_tenant, p_queue, queen._parse_jobs(p_payloads::text[], p_options, v_rules, 100000), p_sealed => NULL,
-            p_producer_sub => NULL);
+        FROM queen._store_jobs(v_tenant, p_queue, queen._parse_jobs(p_payloads::text[], p_options, v_rules, 100000),
+            p_in_transaction => true, p_sealed => false, p_producer_sub => NULL, p_finds_canceling => true, p_awaits_keys => false);
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
 COMMENT ON FUNCTION queen.enqueue_many_v2(text, json[], jsonb, jsonb) IS

@@ -60,7 +60,8 @@ BEGIN
     IF v_queue_id IS NOT NULL THEN
         v_rules := CASE WHEN p_definition IS NOT NULL THEN queen._own_rules(v_tenant, p_queue, p_options, p_definition) END;
         RETURN QUERY SELECT * FROM queen._store_jobs(v_tenant, p_queue,
-            queen._parse_jobs(ARRAY[v_payload], jsonb_build_array(p_options), v_rules, 1), p_sealed => NULL, p_producer_sub => NULL);
+            queen._parse_jobs(ARRAY[v_payload], jsonb_build_array(p_options), v_rules, 1),
+            p_in_transaction => true, p_sealed => false, p_producer_sub => NULL, p_finds_canceling => true, p_awaits_keys => false);
     ELSE
         p_payload := CASE WHEN v_rules ? 'parameters' THEN v_payload::json ELSE p_payload END; -- the cast parses the text again
         RETURN QUERY SELECT * FROM queen.enqueue_many_v2(p_queue, ARRAY[p_payload], jsonb_build_array(p_options), p_definition);

@@ -24,7 +24,8 @@ DECLARE
 BEGIN
     PERFORM set_config('lock_timeout', p_lock_timeout_ms::text, true) WHERE p_lock_timeout_ms >= 0;
     RETURN QUERY SELECT * FROM queen._store_jobs(v_tenant, p_queue, queen._parse_jobs(p_payloads, p_options, v_rules, 10000),
-        p_sealed IS TRUE, p_producer_sub);
+        p_in_transaction => false, p_sealed => p_sealed IS TRUE, p_producer_sub => p_producer_sub, p_finds_canceling => true,
+        p_awaits_keys => false);
 END $$;
 COMMENT ON FUNCTION queen.log_enqueue_v2(text, text[], jsonb, boolean, text, integer, uuid, boolean) IS
 'Stores jobs for a server, which may have encrypted their payloads.';

@@ -146,19 +146,20 @@ BEGIN
     SELECT j.item, CASE WHEN j.duplicate THEN 'duplicate' ELSE 'queued' END, m.message_id, j.transaction_id, m.at, m.partition
     FROM queen._store_jobs(p_tenant_id, p_queue,
         queen._jobs_of_messages(r_queue, p_rules, p_payloads, p_partitions, p_ids, p_keys, p_headers),
-        p_sealed => NULL, p_producer_sub => NULL, p_finds_canceling => false) j
+        p_in_transaction => true, p_sealed => false, p_producer_sub => NULL, p_finds_canceling => false, p_awaits_keys => false) j
     CROSS JOIN LATERAL queen._message_of_job(p_tenant_id, j.reference) m;
 END $$;
 
 /*
  * Creates or replaces a timer, as _store_timer does. On a task, the timer is a delayed job: it gets the task's rules, and
  * its id is not used twice. If it repeats another job, the status is duplicate and the ids are those of that job.
- * p_sealed is as for _store_jobs.
+ * p_in_transaction means that an application is calling, and p_sealed that a server has encrypted the payload.
  *
  * Locks:     as _store_timer or _store_jobs.
  * Raises:    as _check_timer, _message_options, _apply_parameters and _store_jobs.
  */
-CREATE OR REPLACE FUNCTION queen._accept_timer(r queen.log_timers, p_sequence bigint, p_sealed boolean) RETURNS queen.timer_result_row
+CREATE OR REPLACE FUNCTION queen._accept_timer(r queen.log_timers, p_sequence bigint, p_in_transaction boolean, p_sealed boolean)
+RETURNS queen.timer_result_row
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_rules jsonb;
@@ -185,7 +186,8 @@ BEGIN
     r_job.item := 1;
     r_job.id := r.transaction_id;
     r_job.timer_key := r.timer_key;
-    SELECT * INTO r_stored FROM queen._store_jobs(r.tenant_id, r.queue, ARRAY[r_job], p_sealed, r.producer_sub, p_finds_canceling => false);
+    SELECT * INTO r_stored FROM queen._store_jobs(r.tenant_id, r.queue, ARRAY[r_job], p_in_transaction, p_sealed, r.producer_sub,
+        p_finds_canceling => false, p_awaits_keys => false);
     r_timer := (queen._find_job(r.tenant_id, queen._parse_reference(r_stored.reference))).timer;
     IF r_timer.timer_key IS NULL THEN
         -- The reference of this timer must lead to the message that it repeats.

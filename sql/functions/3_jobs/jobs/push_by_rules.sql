@@ -116,8 +116,9 @@ BEGIN
         END;
     END IF;
     FOR r IN
-        SELECT j.*, m.* FROM queen._store_jobs(p_tenant_id, r_group.queue, v_jobs, r_group.sealed, p_producer_sub => NULL,
-            p_finds_canceling => false) j
+        SELECT j.*, m.* FROM queen._store_jobs(p_tenant_id, r_group.queue, v_jobs,
+            p_in_transaction => false, p_sealed => r_group.sealed, p_producer_sub => NULL, p_finds_canceling => false,
+            p_awaits_keys => false) j
         CROSS JOIN LATERAL queen._message_of_job(p_tenant_id, j.reference) m
         ORDER BY j.duplicate, m.partition_id, m.at, j.item
     LOOP

@@ -66,8 +66,8 @@ BEGIN
         END LOOP;
         IF v_jobs IS NOT NULL THEN
             PERFORM queen._require_encrypted_children(j, s);
-            v_stored := ARRAY(SELECT e FROM queen._store_jobs(j.tenant_id, p_queue, v_jobs, p_sealed IS TRUE, p_producer_sub,
-                p_finds_canceling => false, p_awaits_keys => true) e);
+            v_stored := ARRAY(SELECT e FROM queen._store_jobs(j.tenant_id, p_queue, v_jobs, p_in_transaction => false,
+                p_sealed => p_sealed IS TRUE, p_producer_sub => p_producer_sub, p_finds_canceling => false, p_awaits_keys => true) e);
             PERFORM queen._watch_children(j, s, v_jobs, v_keys, v_stored);
         END IF;
         UPDATE queen.job_spawns x

@@ -61,7 +61,7 @@ BEGIN
             -- The limits prevent an overflow. Any negative delay is due immediately.
             r.deliver_at := coalesce(r_op.deliver_at,
                 v_now + least(greatest(r_op.delay_ms, -1e12), 1e14) * interval '1 ms');
-            r_result := queen._accept_timer(r, r_op.sequence, r_op.must_seal);
+            r_result := queen._accept_timer(r, r_op.sequence, p_in_transaction => false, p_sealed => r_op.must_seal);
         END IF;
         v_results[r_op.ordinality] := r_result;
     END LOOP;

@@ -34,7 +34,7 @@ BEGIN
     r.payload := p_payload::text;
     r.headers := queen._headers_text(queen._with_message_key(p_headers, p_message_key));
     r.deliver_at := p_deliver_at;
-    RETURN NEXT queen._accept_timer(r, nextval('queen.log_timers_id_seq'), p_sealed => NULL);
+    RETURN NEXT queen._accept_timer(r, nextval('queen.log_timers_id_seq'), p_in_transaction => true, p_sealed => false);
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
 COMMENT ON FUNCTION queen.schedule_v2(text, json, timestamptz, text, text, text, jsonb, text) IS
