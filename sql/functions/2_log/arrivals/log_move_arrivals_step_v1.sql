@@ -2,7 +2,7 @@
  * Moves the arrivals that no pop has taken, and narrows the bounds within which they are searched. A queue whose arrivals must
  * stay counts as work, because nothing announces the end of the transaction that holds them.
  *
- * Locks:     as _move_arrivals and _narrow_positions. Never waits.
+ * Locks:     arrivals, then their partitions, and an advisory lock for the bounds of searches. Never waits.
  * Isolation: READ COMMITTED only.
  * Bounds:    100 queues or 2,000 arrivals. It also passes over those that stay.
  * Raises:    QN400 at another isolation level; QN403 unless the session may act for the default tenant.

@@ -13,7 +13,8 @@ $$;
  *
  * A job was valid when it was enqueued, so it is stored even if its queue has been encrypted or ordered since.
  *
- * Locks:     the arrivals FOR UPDATE, then as _lock_targets and _follow_arrivals. Without p_wait, it skips all locked rows.
+ * Locks:     the arrivals FOR UPDATE, the partitions of their keys in id order, free pooled partitions, then _cancellation_lock in
+ *            shared mode. Without p_wait, it skips all locked rows.
  * Isolation: READ COMMITTED.
  * Bounds:    _max_moved arrivals. It also passes over those that stay.
  */
@@ -82,7 +83,8 @@ END $$;
  * Moves all arrivals of a queue, for an action that must find each job in the log. A preview does so too, because its time
  * decides which jobs the action includes. Nothing happens in a transaction that can only preview.
  *
- * Locks:     as _move_arrivals; with p_wait, it waits at most 5 s for each.
+ * Locks:     the arrivals, then their partitions. With p_wait, it waits at most 5 s for each, and otherwise skips those that are
+ *            locked.
  */
 CREATE OR REPLACE FUNCTION queen._move_all_arrivals(p_queue_id uuid, p_wait boolean DEFAULT true) RETURNS void
 LANGUAGE plpgsql VOLATILE STRICT AS $$
@@ -108,7 +110,7 @@ END $$;
  * Moves the arrivals of a queue before a pop, and returns their partitions. Of a backlog that needs several moves, it also takes
  * the jobs that the pop must prefer to the oldest: those of p_key, or else of a higher priority. For p_wanted, see _move_arrivals.
  *
- * Locks:     as _move_arrivals; never waits.
+ * Locks:     the arrivals, then their partitions; never waits.
  * Bounds:    two moves, and a search among 100,000 arrivals.
  */
 CREATE OR REPLACE FUNCTION queen._move_for_pop(p_queue_id uuid, p_wanted integer DEFAULT 0, p_key text DEFAULT NULL) RETURNS uuid[]

@@ -4,7 +4,7 @@
  * name would create the queue again if it has just been deleted. With p_keep_times, jobs without a key get a partition that
  * has no later message.
  *
- * Locks:     the partitions of keys, in id order; then as _lock_free_partition.
+ * Locks:     the partitions of keys, in id order; then free pooled partitions, without waiting.
  * Isolation: READ COMMITTED.
  */
 CREATE OR REPLACE FUNCTION queen._lock_targets(r_queue queen.queues, p_arrivals queen.arrivals[], p_wait boolean, p_keep_times boolean)
@@ -102,7 +102,7 @@ END $$;
 /*
  * Creates partitions, except those that an open transaction is creating too. It finds them by halving the list.
  *
- * Locks:     as _create_partitions; waits 1 ms for each, the shortest limit there is.
+ * Locks:     the new partitions in name order; waits 1 ms for each, the shortest limit there is.
  */
 CREATE OR REPLACE FUNCTION queen._try_create_partitions(p_queue_id uuid, p_names text[]) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$

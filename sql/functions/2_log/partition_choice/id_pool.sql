@@ -24,7 +24,7 @@ END $$;
  * Returns p_numbers, which has the partition numbers of the items that follow the first p_skip in an unordered queue,
  * after moving those with an id of their own to the pool.
  *
- * Locks:     as _lock_pooled.
+ * Locks:     a free partition of the id pool for each priority, without waiting.
  */
 CREATE OR REPLACE FUNCTION queen._pool_own_ids(
     r_queue queen._spread_queue, p_numbers integer[], p_skip integer, p_ids text[], p_keys text[], p_nonce bigint

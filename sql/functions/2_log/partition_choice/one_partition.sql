@@ -3,7 +3,7 @@
 /*
  * Does for one message what _group_numbers does, and records the push as _divide_groups does.
  *
- * Locks:     as _free_numbers.
+ * Locks:     for a message without a key or id, a free spread partition, without waiting.
  */
 CREATE OR REPLACE FUNCTION queen._one_number(
     r_queue queen._spread_queue, p_id text, p_key text, p_headers text, p_nonce bigint
@@ -39,7 +39,7 @@ END $$;
  * priority, so that the group need not be divided. They do if none has a key or id, and usually if a client has
  * generated the ids of a task's jobs. Otherwise it returns NULL.
  *
- * Locks:     as _lock_pooled.
+ * Locks:     a free pooled partition if no message has a key or id, without waiting.
  */
 CREATE OR REPLACE FUNCTION queen._common_number(
     r_queue queen._spread_queue, p_ids text[], p_keys text[], p_headers text[], p_nonce bigint
@@ -54,6 +54,7 @@ BEGIN
     END IF;
     PERFORM FROM (SELECT unnest(p_ids) AS id, unnest(p_keys) AS key) u
     WHERE queen._message_number(u.id, u.key, p_headers => NULL, p_spread => r_queue.spread, p_numbered => 0,
-        p_unordered_queue => r_queue.name) IS DISTINCT FROM v_number LIMIT 1;
+        p_unordered_queue => r_queue.name) IS DISTINCT FROM v_number
+    LIMIT 1;
     RETURN CASE WHEN NOT FOUND THEN coalesce(v_number, queen._lock_pooled(r_queue, p_nonce, 0)) END;
 END $$;

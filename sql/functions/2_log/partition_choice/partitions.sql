@@ -27,8 +27,8 @@ END $$;
 /*
  * Creates the missing ones among pairs of a queue and a valid name.
  *
- * Locks:     the new partitions in (queue, name) order; waits for concurrent inserts. Then as _new_partition_lock.
- * Raises:    as _check_new_partition.
+ * Locks:     the new partitions in (queue, name) order; waits for concurrent inserts. Then _new_partition_lock in shared mode.
+ * Raises:    QN400 for a name that the queue cannot have; 40001 if the queue is gone, or has become numbered meanwhile.
  */
 CREATE OR REPLACE FUNCTION queen._create_partitions(p_queue_ids uuid[], p_names text[]) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$

@@ -45,7 +45,7 @@ END $$;
  * transaction holds it or is creating it. Above READ COMMITTED it also returns false if the partition has been written
  * since the snapshot was taken, because a push to it would fail with 40001.
  *
- * Locks:     as _try_lock_number. An insert would wait for a concurrent one, so each first tries an advisory lock.
+ * Locks:     the partition, SKIP LOCKED. An insert would wait for a concurrent one, so each first tries an advisory lock.
  */
 CREATE OR REPLACE FUNCTION queen._try_take_pooled(r_queue queen._spread_queue, p_number integer) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$

@@ -4,7 +4,7 @@
  * unique. A caller that has yet to take locks which precede those of partitions sets p_may_lock to false, which
  * leaves only locks that nobody waits for.
  *
- * Locks:     as _free_numbers.
+ * Locks:     free spread partitions, which it creates if they are missing; it does not wait for those that are taken.
  */
 CREATE OR REPLACE FUNCTION queen._spread(
     p_tenant_id uuid,
@@ -47,7 +47,7 @@ END $$;
  * Implements _spread. p_spread has the queue of each group, or NULL if the group is not spread. p_alone says that the
  * call locks nothing for other groups.
  *
- * Locks:     as _free_numbers.
+ * Locks:     free spread partitions, which it creates if they are missing; it does not wait for those that are taken.
  */
 CREATE OR REPLACE FUNCTION queen._divide_groups(
     p_spread queen._spread_queue[],
@@ -125,7 +125,7 @@ END $$;
  * by its transaction id or to the id pool. The others are dealt evenly among _free_numbers, and in ascending order of partitions, so that
  * a server can match them to the rows of log_find_pushes_v2.
  *
- * Locks:     as _free_numbers.
+ * Locks:     free spread partitions, which it creates if they are missing; it does not wait for those that are taken.
  */
 CREATE OR REPLACE FUNCTION queen._group_numbers(
     r_queue queen._spread_queue,

@@ -52,8 +52,8 @@ END $$;
  * an ordered queue they follow each other from one that the nonce chooses, without those that are locked. If all are,
  * the push has to wait. p_alone says that the call locks no partition for other messages.
  *
- * Locks:     as _lock_pooled in an unordered queue. Otherwise those partitions without waiting, or none if this is the
- *            transaction's first push to the queue and p_alone is false.
+ * Locks:     those partitions, without waiting. In an ordered queue, none if this is the transaction's first push to it and p_alone is
+ *            false.
  */
 CREATE OR REPLACE FUNCTION queen._free_numbers(
     r_queue queen._spread_queue,

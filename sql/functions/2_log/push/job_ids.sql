@@ -88,31 +88,31 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_group queen._push_group;
     v_name text;
-    v_is_spread boolean;
-    r queen._own_id;
+    v_is_chosen boolean;
+    r_own queen._own_id;
     v_own queen._own_id[];
 BEGIN
     -- Loops, because most pushes for tasks have only generated ids, and then start no statement.
     FOREACH r_group IN ARRAY p_groups LOOP
         v_name := p_partitions[r_group.grp + 1];
-        v_is_spread := p_is_chosen[r_group.grp + 1] IS TRUE AND v_name <> 'Default';
-        CONTINUE WHEN r_group.task_id IS NULL OR v_is_spread AND queen._is_reserved(v_name);
-        r.grp := NULL;
+        v_is_chosen := p_is_chosen[r_group.grp + 1] IS TRUE AND v_name <> 'Default';
+        CONTINUE WHEN r_group.task_id IS NULL OR v_is_chosen AND queen._is_reserved(v_name);
+        r_own.grp := NULL;
         FOR i IN r_group.first_item .. r_group.last_item LOOP
-            CONTINUE WHEN p_ids[i] IS NULL OR NOT v_is_spread AND queen._looks_generated(p_ids[i]);
-            IF r.grp IS NULL THEN
-                r.grp := r_group.grp;
-                r.queue_id := r_group.task_id;
-                r.since := CASE WHEN p_deduplicates THEN queen._window_start(r_group.dedup_window_seconds) END;
+            CONTINUE WHEN p_ids[i] IS NULL OR NOT v_is_chosen AND queen._looks_generated(p_ids[i]);
+            IF r_own.grp IS NULL THEN
+                r_own.grp := r_group.grp;
+                r_own.queue_id := r_group.task_id;
+                r_own.since := CASE WHEN p_deduplicates THEN queen._window_start(r_group.dedup_window_seconds) END;
             END IF;
-            r.position := i - r_group.first_item;
-            r.hash := queen._id_hash(r_group.task_id, p_ids[i]);
-            r.scope := queen._id_scope(r_group.partition_id, v_is_spread OR v_name = 'Default', p_keys[i]);
+            r_own.position := i - r_group.first_item;
+            r_own.hash := queen._id_hash(r_group.task_id, p_ids[i]);
+            r_own.scope := queen._id_scope(r_group.partition_id, v_is_chosen OR v_name = 'Default', p_keys[i]);
             IF p_moves THEN
-                r.id := p_ids[i];
-                r.partition := CASE WHEN r.scope = 0 THEN 'Default' ELSE v_name END;
+                r_own.id := p_ids[i];
+                r_own.partition := CASE WHEN r_own.scope = 0 THEN 'Default' ELSE v_name END;
             END IF;
-            v_own := array_append(v_own, r);
+            v_own := array_append(v_own, r_own);
         END LOOP;
     END LOOP;
     RETURN v_own;
@@ -227,6 +227,7 @@ BEGIN
         v_offsets[r_group.grp] := r_group.next_offset;
         v_stamps[r_group.grp] := r_group.next_stamp;
     END LOOP;
+    -- The index of a partition still has the ids that their jobs have released.
     IF p_stored IS NOT NULL THEN
         FOR r IN
             SELECT v_first_items[u.grp] + u.position AS item FROM unnest(v_own) u
@@ -236,6 +237,7 @@ BEGIN
             p_stored[r.item] := NULL;
         END LOOP;
     END IF;
+    -- Claim the ids of these groups that are no duplicates so far.
     v_own := ARRAY(
         SELECT ROW(u.grp, u.position, u.queue_id, u.hash, u.scope, u.since, v_stamps[u.grp], v_partition_ids[u.grp],
             v_offsets[u.grp] + u.position, u.id, u.partition)::queen._own_id
@@ -243,7 +245,7 @@ BEGIN
     v_claim := queen._claim_ids(v_own, r_options.skip_locked);
     IF v_claim = 'busy' THEN
         RETURN NULL;
-    ELSIF v_claim = 'known' THEN
+    ELSIF v_claim = 'known' THEN -- add the duplicates of jobs in other partitions to p_stored
         p_stored := coalesce(p_stored, array_fill(NULL::bigint, ARRAY[cardinality(p_ids)]));
         v_stored_in := array_fill(NULL::uuid, ARRAY[cardinality(p_ids)]);
         FOR r IN SELECT u.grp, u.position, k.* FROM unnest(v_own) u CROSS JOIN LATERAL queen._id_holder(u.hash, u.scope, u.since) k LOOP

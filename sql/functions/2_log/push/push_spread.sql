@@ -65,7 +65,7 @@ END $$;
  * If a push has both reserved partitions and others, creates and locks the others, and claims their ids. It may have to wait
  * for these, and must not hold a reserved partition meanwhile.
  *
- * Locks:     as _provision, _lock_partitions and _claim_ids.
+ * Locks:     missing queues and partitions, then the partitions that are not reserved in id order, then the ids of jobs.
  */
 CREATE OR REPLACE FUNCTION queen._lock_before_reserved(r_spread queen._spread_groups, p_ids text[], p_keys text[], p_tenant_id uuid)
 RETURNS void
@@ -86,7 +86,7 @@ BEGIN
         PERFORM queen._lock_partitions(queen._resolve_groups(v_queues, v_partitions, p_tenant_id), p_skip_locked => false);
         v_own := queen._own_ids(queen._resolve_groups(r_spread.queues, r_spread.partitions, p_tenant_id, r_spread.counts),
             r_spread.partitions, r_spread.is_spread, queen._pick(p_ids, r_spread.items), queen._pick(p_keys, r_spread.items),
-                p_deduplicates => true);
+            p_deduplicates => true);
         PERFORM queen._claim_ids(v_own, p_skip_locked => false) WHERE v_own IS NOT NULL;
     END IF;
 END $$;

@@ -19,7 +19,7 @@ CREATE OR REPLACE FUNCTION queen._write_without_duplicates(
 ) RETURNS queen.push_row[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r record;
+    r_split record;
     r_group queen._placed_group;
     r_row queen.push_row;
     v_groups queen._placed_group[] := '{}';
@@ -30,17 +30,17 @@ DECLARE
     v_done integer := 0;
     v_item integer;
 BEGIN
-    FOR r IN SELECT * FROM queen._split_duplicates(p_groups, p_stored, p_ids)
+    FOR r_split IN SELECT * FROM queen._split_duplicates(p_groups, p_stored, p_ids)
     LOOP
-        r_group := p_groups[r.n];
-        IF r.duplicates IS NOT NULL THEN
+        r_group := p_groups[r_split.n];
+        IF r_split.duplicates IS NOT NULL THEN
             v_starts[r_group.grp] := r_group.first_item - 1;
             v_duplicates := array_append(v_duplicates, ROW(r_group.grp, 'duplicate', r_group.partition_id, -1, NULL,
-                NULL, 0, r_group.first_item - 1, r.duplicates, NULL, r.originals, NULL, NULL, NULL, NULL)::queen.push_row);
+                NULL, 0, r_group.first_item - 1, r_split.duplicates, NULL, r_split.originals, NULL, NULL, NULL, NULL)::queen.push_row);
         END IF;
-        CONTINUE WHEN r.kept IS NULL;
+        CONTINUE WHEN r_split.kept IS NULL;
         r_group.first_item := cardinality(v_kept) + 1;
-        FOREACH v_item IN ARRAY r.kept LOOP
+        FOREACH v_item IN ARRAY r_split.kept LOOP
             v_kept := array_append(v_kept, v_item);
         END LOOP;
         r_group.last_item := cardinality(v_kept);

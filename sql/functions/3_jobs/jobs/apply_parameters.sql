@@ -4,7 +4,7 @@
  * Returns the unique key of the arguments by name, which leaves out those that equal their defaults. NULL means that of the
  * payload, which is also left to report a value that cannot be compared.
  *
- * Raises:    as _payload_key.
+ * Raises:    QN413 for a payload that is too large to be compared with others.
  */
 CREATE OR REPLACE FUNCTION queen._arguments_key(p_parameters jsonb, p_payload text) RETURNS text
 LANGUAGE plpgsql STABLE AS $$

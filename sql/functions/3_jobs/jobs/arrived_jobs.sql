@@ -53,7 +53,7 @@ END $$;
  * Cancels an arrival for a group, or for all if that is NULL. Returns false if it has been moved meanwhile.
  *
  * Locks:     its row; waits for a transaction that is moving it.
- * Raises:    as _check_cancelable.
+ * Raises:    QN404 for a group that does not read the queue; QN409 if Kafka consumers could be meant.
  */
 CREATE OR REPLACE FUNCTION queen._cancel_arrival(r_arrival queen.arrivals, p_group text) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$

@@ -28,7 +28,8 @@ END $$;
  * Does what _push_jobs does, for an application's transaction and an unordered task, but stores the jobs whose keys are busy
  * as timers. Above READ COMMITTED, a key also counts as busy if it has had a job since the snapshot.
  *
- * Locks:     as _push_jobs, or if one of those is unavailable, as _defer_busy_keys.
+ * Locks:     the partitions in id order. If one is unavailable, then instead the free ones without waiting, and new timers for the
+ *            other jobs.
  */
 CREATE OR REPLACE FUNCTION queen._push_or_defer_jobs(p_tenant_id uuid, p_queue text, p_jobs queen._new_job[])
 RETURNS SETOF queen.enqueued_job

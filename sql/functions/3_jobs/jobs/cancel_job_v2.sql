@@ -4,8 +4,11 @@
  * Locks:     the arrival, the timer rows or their outcomes, or as _block_delivery or _cancel_dead_letter; waits at most 5 s for each. At the
  *            commit, as _apply_cancellation.
  * Isolation: READ COMMITTED only.
- * Bounds:    as get_job_v1.
- * Raises:    as get_job_v1, _check_cancelable and _cancel_dead_letter; 55P03.
+ * Bounds:    a few index lookups for each group and redrive of the job. For an old reference without an offset, also the ids of up to
+ *            10,000 segments.
+ * Raises:    QN400 for an invalid reference or group; QN403 for another tenant; QN404 for a group that does not read the queue; QN409
+ *            if Kafka consumers could be meant, or if a dead letter cannot be stored again; QN503 for a dead letter while pushes are
+ *            paused; 55P03.
  */
 CREATE OR REPLACE FUNCTION queen.cancel_job_v2(
     p_reference text,

@@ -2,8 +2,8 @@
  * Returns what a person wants to know about a job beyond its status. It is apart from get_job_v2, which clients poll.
  *
  * Isolation: any; all reads use one snapshot.
- * Bounds:    as get_job_v2, and one segment.
- * Raises:    as get_job_v2.
+ * Bounds:    the lookups for the job's status, and one segment.
+ * Raises:    QN400 for an invalid reference or group; QN403 for another tenant.
  */
 CREATE OR REPLACE FUNCTION queen.describe_job_v1(p_reference text, p_group text DEFAULT NULL, p_tenant_id uuid DEFAULT NULL) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER

@@ -1,7 +1,8 @@
 /*
  * Stores immediate and delayed jobs of a task in the caller's transaction.
  *
- * Locks:     as ensure_job_queue_v1 and _store_jobs; waits at most 5 s for each.
+ * Locks:     the queue if no task has defined it yet; unique keys, timers in key order, partitions in id order, then the ids of jobs.
+ *            Waits at most 5 s for each.
  * Isolation: any; above READ COMMITTED, a concurrent change of a key, timer or partition causes 40001.
  * Bounds:    100,000 jobs.
  * Raises:    QN400, whose message begins with jobs[N] if it concerns one job; QN409 for an encrypted queue; QN413; 55P03.

@@ -1,8 +1,9 @@
 /*
  * Stores one job in the caller's transaction. It is enqueue_many_v2 with short paths. Most jobs become arrivals.
  *
- * Locks:     none for an arrival; otherwise as enqueue_many_v2.
- * Raises:    as enqueue_many_v2.
+ * Locks:     none for an arrival. Otherwise the queue if no task has defined it yet, the job's unique key, its timer or partition, and
+ *            its id; waits at most 5 s for each.
+ * Raises:    QN400; QN409 for an encrypted queue; QN413; 55P03.
  */
 CREATE OR REPLACE FUNCTION queen.enqueue_v2(
     p_queue text,

@@ -2,8 +2,8 @@
  * Tells why a job does not run. It is apart from get_job_v2, which clients poll.
  *
  * Isolation: any.
- * Bounds:    as get_job_v2; the tenant's workers, the group's slots, and as _states for 1000 messages.
- * Raises:    as get_job_v2.
+ * Bounds:    the lookups for the job's status, the tenant's workers, the group's slots, and the states of 1000 messages.
+ * Raises:    QN400 for an invalid reference or group; QN403 for another tenant.
  */
 CREATE OR REPLACE FUNCTION queen.explain_job_v1(p_reference text, p_group text DEFAULT NULL, p_tenant_id uuid DEFAULT NULL)
 RETURNS SETOF queen.job_wait_row

@@ -2,8 +2,9 @@
  * Returns the status of a job. Always returns one row.
  *
  * Isolation: any; all reads use one snapshot.
- * Bounds:    as _find_job and _message_jobs.
- * Raises:    QN400 for an invalid reference or group; QN403 as _tenant.
+ * Bounds:    a few index lookups for each group and redrive of the job. For an old reference without an offset, also the ids of up to
+ *            10,000 segments.
+ * Raises:    QN400 for an invalid reference or group; QN403 for another tenant.
  */
 CREATE OR REPLACE FUNCTION queen.get_job_v2(p_reference text, p_group text DEFAULT NULL, p_tenant_id uuid DEFAULT NULL)
 RETURNS SETOF queen.job_row_v2
@@ -27,42 +28,43 @@ DECLARE
     v_task_group text := (
         SELECT queen._definition_group(d.definition) FROM queen.queue_definitions d
         WHERE d.tenant_id = p_tenant_id AND d.queue = r_ref.queue AND d.expires_at IS NULL AND p_group IS NULL);
-    r queen.job_row_v2;
+    r_job queen.job_row_v2;
 BEGIN
-    -- As in the pending counts, queue mode counts only if no named group reads the queue, or if it has the message.
-    SELECT * INTO r FROM queen._jobs_at(r_place, r_ref, p_group) j
+    -- Report the task's group, or else the one that is furthest from having completed the job. As in the pending counts,
+    -- queue mode counts only if no named group reads the queue, or if it has the message.
+    SELECT * INTO r_job FROM queen._jobs_at(r_place, r_ref, p_group) j
     ORDER BY (j.consumer_group = v_task_group) IS NOT TRUE, j.state = 'unknown',
         j.consumer_group = '__QUEUE_MODE__' AND j.state NOT IN ('running', 'canceling'),
         array_position('{canceling,running,retrying,pending,dead_letter,canceled,completed}', j.state), j.consumer_group COLLATE "C"
     LIMIT 1;
-    IF NOT FOUND THEN
-        r.state := CASE WHEN (r_place.timer).queue IS NOT NULL THEN 'scheduled' WHEN r_place.canceled_at IS NOT NULL THEN 'canceled'
+    IF NOT FOUND THEN -- it is neither a message nor an arrival
+        r_job.state := CASE WHEN (r_place.timer).queue IS NOT NULL THEN 'scheduled' WHEN r_place.canceled_at IS NOT NULL THEN 'canceled'
             ELSE 'unknown' END;
-        r.queue := r_ref.queue;
-        r.partition := r_ref.partition;
-        r.consumer_group := p_group;
-        r.run_at := (r_place.timer).fire_at;
-        r.attempts := CASE WHEN r.state <> 'unknown' THEN 0 END;
-        r.last_error := (r_place.timer).last_error;
-        r.finished_at := r_place.canceled_at;
-        r.limited := false;
-        r.expires_at := (r_place.timer).expires_at;
+        r_job.queue := r_ref.queue;
+        r_job.partition := r_ref.partition;
+        r_job.consumer_group := p_group;
+        r_job.run_at := (r_place.timer).fire_at;
+        r_job.attempts := CASE WHEN r_job.state <> 'unknown' THEN 0 END;
+        r_job.last_error := (r_place.timer).last_error;
+        r_job.finished_at := r_place.canceled_at;
+        r_job.limited := false;
+        r_job.expires_at := (r_place.timer).expires_at;
         IF queen._has_timer_expired(r_place.timer) THEN
-            r := queen._as_expired(r);
+            r_job := queen._as_expired(r_job);
         END IF;
     END IF;
-    r.expired := r.expired IS TRUE;
-    r.output_pending := r.output_pending IS TRUE;
-    r.transaction_id := r_ref.transaction_id;
-    IF starts_with(r_ref.transaction_id, 'dlq:') AND r.partition_id IS NOT NULL THEN
-        r.transaction_id := queen._job_id(r_ref.transaction_id, r.partition_id, r.consumer_group, r.state, r."offset");
+    r_job.expired := r_job.expired IS TRUE;
+    r_job.output_pending := r_job.output_pending IS TRUE;
+    r_job.transaction_id := r_ref.transaction_id;
+    IF starts_with(r_ref.transaction_id, 'dlq:') AND r_job.partition_id IS NOT NULL THEN
+        r_job.transaction_id := queen._job_id(r_ref.transaction_id, r_job.partition_id, r_job.consumer_group, r_job.state, r_job."offset");
     END IF;
-    r.reference := CASE WHEN num_nonnulls(r_ref."offset", r_ref.stored_from) > 0 THEN p_reference
+    r_job.reference := CASE WHEN num_nonnulls(r_ref."offset", r_ref.stored_from) > 0 THEN p_reference
         WHEN r_place."offset" >= 0
             THEN queen.reference_v1(r_ref.queue, queen._partition_name(r_place.partition_id), r_ref.transaction_id, r_place."offset")
         ELSE queen.reference_v1(r_ref.queue, r_ref.partition, r_ref.transaction_id,
             p_deliver_at => coalesce((r_place.timer).deliver_at, (r_place.arrival).enqueued_at)) END;
-    RETURN r;
+    RETURN r_job;
 END $$;
 
 -- Returns the job at a place in each group, or only in p_group. There is no row unless it is a message or an arrival.
@@ -87,6 +89,6 @@ LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_id text := (queen._parse_reference(p_reference)).transaction_id;
 BEGIN
-    RETURN CASE WHEN starts_with(v_id, 'dlq:') THEN (queen._job_status(p_tenant_id, p_reference,
-        p_group => NULL)).transaction_id ELSE v_id END;
+    RETURN CASE WHEN starts_with(v_id, 'dlq:') THEN (queen._job_status(p_tenant_id, p_reference, p_group => NULL)).transaction_id
+        ELSE v_id END;
 END $$;

@@ -21,7 +21,7 @@
  * position in same, and another duplicate has the reference of the holder. Any other job is to be stored as it is returned.
  * With p_awaits, no job is a duplicate.
  *
- * Locks:     as _reserve_unique_keys, then new timers.
+ * Locks:     the unique keys that it reserves, in order, then new timers.
  */
 CREATE OR REPLACE FUNCTION queen._decide_keys(p_tenant_id uuid, p_queue text, p_jobs queen._new_job[],
     p_in_transaction boolean, p_awaits boolean)

@@ -89,7 +89,7 @@ END $$;
  * Returns the job of a message in each group that reads it, or only in p_group. A group whose dead letter has been
  * redriven gets the job of the new message. The offset -1 stands for a timer with the id p_id that could not fire.
  *
- * Bounds:    as _message_status, for each group and redrive.
+ * Bounds:    a few index lookups for each group and redrive.
  */
 CREATE OR REPLACE FUNCTION queen._message_jobs(p_partition_id uuid, p_offset bigint, p_id text, p_group text, p_now timestamptz)
 RETURNS SETOF queen.job_row_v2

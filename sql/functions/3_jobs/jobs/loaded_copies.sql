@@ -16,7 +16,7 @@ $$;
  * Restricts a segment that has just been loaded or restored to one group. The states of other groups follow log_redrives, so it
  * gets rows there, without an origin.
  *
- * Locks:     as _restrict_to_group.
+ * Locks:     the caller holds the partition row. Then its cursors, SKIP LOCKED.
  */
 CREATE OR REPLACE FUNCTION queen._restrict_loaded(r queen.push_row, p_group text) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
@@ -30,7 +30,7 @@ END $$;
 /*
  * The part of _push_one for such a message.
  *
- * Locks:     as _push_by_rules.
+ * Locks:     the message's unique key if its task has one, its partition and its id, then the partition's cursors, SKIP LOCKED.
  */
 CREATE OR REPLACE FUNCTION queen._push_loaded(p_tenant_id uuid, p_queue text, p_partition text, p_payload text, p_id text, p_key text,
     p_headers text) RETURNS queen.pushed_message
@@ -38,13 +38,13 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_push queen._push_request := queen._new_push_request(p_tenant_id, ARRAY[p_queue], ARRAY[p_partition], '{1}', p_sealed => '{f}');
     v_ruled queen._ruled_group[] := queen._ruled_groups(r_push, ARRAY[p_payload], ARRAY[p_id], ARRAY[p_key], ARRAY[p_headers]);
-    r queen.push_row := (queen._push_by_rules(r_push, v_ruled, ARRAY[p_payload], ARRAY[p_id], ARRAY[p_key],
+    r_row queen.push_row := (queen._push_by_rules(r_push, v_ruled, ARRAY[p_payload], ARRAY[p_id], ARRAY[p_key],
         p_headers => ARRAY[p_headers]))[1];
-    v_id uuid := coalesce(r.id_base, r.item_ids[1]);
+    v_id uuid := coalesce(r_row.id_base, r_row.item_ids[1]);
 BEGIN
-    IF r.code IS NOT NULL THEN
-        PERFORM queen._raise(r.code, r.error);
+    IF r_row.code IS NOT NULL THEN
+        PERFORM queen._raise(r_row.code, r_row.error);
     END IF;
-    RETURN ROW(0, r.status, v_id, coalesce(p_id, v_id::text), coalesce(r.item_offsets[1], r.base_offset),
-        coalesce(queen._partition_name(r.partition_id), p_partition))::queen.pushed_message;
+    RETURN ROW(0, r_row.status, v_id, coalesce(p_id, v_id::text), coalesce(r_row.item_offsets[1], r_row.base_offset),
+        coalesce(queen._partition_name(r_row.partition_id), p_partition))::queen.pushed_message;
 END $$;

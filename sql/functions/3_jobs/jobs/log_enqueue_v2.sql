@@ -3,7 +3,8 @@
  * and must match the queue's setting. p_lock_timeout_ms limits each wait until the transaction ends. p_apply_definition
  * is false for a call of the task's own code.
  *
- * Raises:    as enqueue_many_v2; QN409 with detail p_sealed[0] for an encryption mismatch; QN403 as _tenant.
+ * Raises:    QN400, whose message begins with jobs[N] if it concerns one job; QN403 for another tenant; QN409 with detail p_sealed[0]
+ *            for an encryption mismatch; QN413; 55P03.
  */
 CREATE OR REPLACE FUNCTION queen.log_enqueue_v2(
     p_queue text,

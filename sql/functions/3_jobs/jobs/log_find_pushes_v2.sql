@@ -45,23 +45,24 @@ BEGIN
     END IF;
     -- The option spreadPartitions may have changed since the push, so every partition that it can name is searched.
     FOR r IN
-        SELECT g.ord, g.queue, g.partition, f AS pushed, p.number, CASE WHEN s.offsets IS NULL THEN s.keys END AS keys,
-               CASE WHEN s.offsets IS NULL THEN s.transaction_ids ELSE queen._ids_as_pushed(s) END AS ids
+        SELECT request.ord, request.queue, request.partition, found_push AS pushed, candidate.number,
+               CASE WHEN segment.offsets IS NULL THEN segment.keys END AS keys,
+               CASE WHEN segment.offsets IS NULL THEN segment.transaction_ids ELSE queen._ids_as_pushed(segment) END AS ids
         FROM unnest(p_queues, p_partitions, queen._partition_ids(p_queues, p_partitions, v_tenant), p_nonces)
-            WITH ORDINALITY g (queue, partition, id, nonce, ord)
+            WITH ORDINALITY request (queue, partition, id, nonce, ord)
         CROSS JOIN LATERAL (
-            SELECT g.id, NULL::integer AS number WHERE g.id IS NOT NULL
+            SELECT request.id, NULL::integer AS number WHERE request.id IS NOT NULL
             UNION ALL
             SELECT x.id, x.number
-            FROM queen._named_queue(v_tenant, g.queue) q
+            FROM queen._named_queue(v_tenant, request.queue) q
             CROSS JOIN LATERAL queen._spread_partitions(q.id) x
-            WHERE g.partition = 'Default'
-        ) p
-        CROSS JOIN LATERAL queen.log_find_push_v1(p.id, g.nonce + coalesce(p.number, 0), v_since) f
+            WHERE request.partition = 'Default'
+        ) candidate
+        CROSS JOIN LATERAL queen.log_find_push_v1(candidate.id, request.nonce + coalesce(candidate.number, 0), v_since) found_push
         CROSS JOIN LATERAL (
-            SELECT * FROM queen.log_segments x WHERE x.partition_id = p.id AND x.base_offset = f.base_offset OFFSET 0
-        ) s
-        ORDER BY g.ord, p.number, f.base_offset
+            SELECT * FROM queen.log_segments x WHERE x.partition_id = candidate.id AND x.base_offset = found_push.base_offset OFFSET 0
+        ) segment
+        ORDER BY request.ord, candidate.number, found_push.base_offset
     LOOP
         r_pushed := r.pushed;
         RETURN NEXT ROW(r.ord - 1, r_pushed.id_base, r_pushed.frames, r.ids, r.keys, r.number IS NOT NULL)::queen.found_push_row_v2;

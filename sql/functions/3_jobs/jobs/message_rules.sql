@@ -70,7 +70,7 @@ END $$;
  * Returns the jobs for messages of one task. The arrays have an element for each message, and all but the first two can
  * be NULL. p_own_options marks the messages of the task's own calls.
  *
- * Raises:    as _message_options, _apply_parameters and _parse_jobs.
+ * Raises:    QN400 for an invalid or ambiguous message, or one that cannot meet the task's rules; QN413.
  */
 CREATE OR REPLACE FUNCTION queen._jobs_of_messages(
     r_queue queen.queues,
@@ -129,8 +129,8 @@ END $$;
 /*
  * Does the rest of push_v2 and push_many_v2 for messages that need the rules of their task.
  *
- * Locks:     as _store_jobs.
- * Raises:    as _jobs_of_messages and _store_jobs.
+ * Locks:     unique keys, timers in key order, partitions in id order, then the ids of jobs.
+ * Raises:    QN400 for an invalid or ambiguous message, or one that cannot meet the task's rules; QN413; QN409 for an encrypted queue.
  */
 CREATE OR REPLACE FUNCTION queen._push_as_jobs(
     p_tenant_id uuid, p_queue text, p_rules jsonb, p_payloads text[], p_partitions text[], p_ids text[], p_keys text[], p_headers text[]
@@ -155,10 +155,11 @@ END $$;
  * its id is not used twice. If it repeats another job, the status is duplicate and the ids are those of that job.
  * p_in_transaction means that an application is calling, and p_sealed that a server has encrypted the payload.
  *
- * Locks:     as _store_timer or _store_jobs.
- * Raises:    as _check_timer, _message_options, _apply_parameters and _store_jobs.
+ * Locks:     the timer row, and on a task first the job's unique key and id.
+ * Raises:    QN400 for an invalid or ambiguous timer, or one that cannot meet the task's rules; QN409 for an encryption mismatch;
+ *            QN413.
  */
-CREATE OR REPLACE FUNCTION queen._accept_timer(r queen.log_timers, p_sequence bigint, p_in_transaction boolean, p_sealed boolean)
+CREATE OR REPLACE FUNCTION queen._accept_timer(r_new queen.log_timers, p_sequence bigint, p_in_transaction boolean, p_sealed boolean)
 RETURNS queen.timer_result_row
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -169,41 +170,43 @@ DECLARE
     r_timer queen.log_timers;
     r_row queen.push_row;
 BEGIN
-    SELECT m.rules INTO v_rules FROM queen._message_rules(r.tenant_id, ARRAY[r.queue]) m;
+    SELECT m.rules INTO v_rules FROM queen._message_rules(r_new.tenant_id, ARRAY[r_new.queue]) m;
     IF NOT FOUND THEN
-        RETURN queen._store_timer(r, p_sequence);
-    ELSIF r.transaction_id IS NULL AND NOT queen._needs_rules(v_rules, r.partition, r.headers, r.payload) THEN
-        RETURN queen._store_timer(r, p_sequence);
+        RETURN queen._store_timer(r_new, p_sequence);
+    ELSIF r_new.transaction_id IS NULL AND NOT queen._needs_rules(v_rules, r_new.partition, r_new.headers, r_new.payload) THEN
+        RETURN queen._store_timer(r_new, p_sequence);
     END IF;
-    PERFORM queen._check_timer(r);
-    v_options := jsonb_build_object('deliverAt', r.deliver_at)
-        || queen._message_options(queen._queue_of_task(r.tenant_id, r.queue), v_rules, r.partition, r.headers, r.encrypted,
-            p_accepted_at => NULL);
-    IF v_rules ? 'parameters' AND (p_sealed OR r.encrypted IS NOT TRUE) THEN -- else the caller has encrypted the payload itself
-        SELECT c.payload, c.options INTO r.payload, v_options FROM queen._apply_parameters(v_rules, r.payload, v_options) c;
+    PERFORM queen._check_timer(r_new);
+    v_options := jsonb_build_object('deliverAt', r_new.deliver_at)
+        || queen._message_options(queen._queue_of_task(r_new.tenant_id, r_new.queue), v_rules, r_new.partition, r_new.headers,
+            r_new.encrypted, p_accepted_at => NULL);
+    IF v_rules ? 'parameters' AND (p_sealed OR r_new.encrypted IS NOT TRUE) THEN -- else the caller has encrypted the payload itself
+        SELECT c.payload, c.options INTO r_new.payload, v_options FROM queen._apply_parameters(v_rules, r_new.payload, v_options) c;
     END IF;
-    r_job := queen._parse_job(r.payload, v_options, clock_timestamp());
+    r_job := queen._parse_job(r_new.payload, v_options, clock_timestamp());
     r_job.item := 1;
-    r_job.id := r.transaction_id;
-    r_job.timer_key := r.timer_key;
-    SELECT * INTO r_stored FROM queen._store_jobs(r.tenant_id, r.queue, ARRAY[r_job], p_in_transaction, p_sealed, r.producer_sub,
-        p_finds_canceling => false, p_awaits_keys => false);
-    r_timer := (queen._find_job(r.tenant_id, queen._parse_reference(r_stored.reference))).timer;
+    r_job.id := r_new.transaction_id;
+    r_job.timer_key := r_new.timer_key;
+    SELECT * INTO r_stored FROM queen._store_jobs(r_new.tenant_id, r_new.queue, ARRAY[r_job], p_in_transaction, p_sealed,
+        r_new.producer_sub, p_finds_canceling => false, p_awaits_keys => false);
+    r_timer := (queen._find_job(r_new.tenant_id, queen._parse_reference(r_stored.reference))).timer;
     IF r_timer.timer_key IS NULL THEN
         -- The reference of this timer must lead to the message that it repeats.
         SELECT 0, 'duplicate', '{0}', m.partition_id, ARRAY[m.at], ARRAY[m.message_id]
         INTO r_row.grp, r_row.status, r_row.items, r_row.partition_id, r_row.item_offsets, r_row.item_ids
-        FROM queen._message_of_job(r.tenant_id, r_stored.reference) m;
+        FROM queen._message_of_job(r_new.tenant_id, r_stored.reference) m;
         PERFORM queen._record_places(ARRAY[r_row], '{1}',
-            ARRAY[ROW(1, queen._job_hash(r.tenant_id, r.queue, r.partition, r_stored.transaction_id),
-            date_trunc('milliseconds', r.deliver_at), NULL)::queen._timed_job], 'fired');
-        RETURN ROW('duplicate', r.queue, r.timer_key, r_stored.transaction_id, r_row.item_ids[1], r.deliver_at)::queen.timer_result_row;
-    ELSIF r_timer.timer_key <> r.timer_key THEN
-        RETURN ROW('duplicate', r.queue, r.timer_key, r_timer.transaction_id, r_timer.message_id,
+            ARRAY[ROW(1, queen._job_hash(r_new.tenant_id, r_new.queue, r_new.partition, r_stored.transaction_id),
+            date_trunc('milliseconds', r_new.deliver_at), NULL)::queen._timed_job], 'fired');
+        RETURN ROW('duplicate', r_new.queue, r_new.timer_key, r_stored.transaction_id, r_row.item_ids[1],
+            r_new.deliver_at)::queen.timer_result_row;
+    ELSIF r_timer.timer_key <> r_new.timer_key THEN
+        RETURN ROW('duplicate', r_new.queue, r_new.timer_key, r_timer.transaction_id, r_timer.message_id,
             r_timer.deliver_at)::queen.timer_result_row;
-    ELSIF r.encrypted AND NOT r_timer.encrypted THEN -- the caller has encrypted the payload itself
-        UPDATE queen.log_timers t SET encrypted = true WHERE t.tenant_id = r.tenant_id AND t.queue = r.queue AND t.timer_key = r.timer_key;
+    ELSIF r_new.encrypted AND NOT r_timer.encrypted THEN -- the caller has encrypted the payload itself
+        UPDATE queen.log_timers t SET encrypted = true
+        WHERE t.tenant_id = r_new.tenant_id AND t.queue = r_new.queue AND t.timer_key = r_new.timer_key;
     END IF;
-    RETURN ROW(CASE WHEN r_stored.duplicate THEN 'rescheduled' ELSE 'scheduled' END, r.queue, r.timer_key, r_timer.transaction_id,
+    RETURN ROW(CASE WHEN r_stored.duplicate THEN 'rescheduled' ELSE 'scheduled' END, r_new.queue, r_new.timer_key, r_timer.transaction_id,
         r_timer.message_id, r_timer.deliver_at)::queen.timer_result_row;
 END $$;

@@ -57,7 +57,8 @@ END $$;
  * Reports whether another job will have followed a job in its partition by p_until, or has been requested after it and could
  * replace it. The timer p_replaced will not fire.
  *
- * Bounds:    as _find_job, and the delayed jobs of the partition, whose timer keys begin with its name.
+ * Bounds:    the lookups that find a job by its reference, and the delayed jobs of the partition, whose timer keys begin with its
+ *            name.
  */
 CREATE OR REPLACE FUNCTION queen._has_successor(p_tenant_id uuid, r_ref queen._reference, p_until timestamptz, p_replaced text)
 RETURNS boolean

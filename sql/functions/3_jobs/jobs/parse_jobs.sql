@@ -56,43 +56,45 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._parse_job(p_payload text, p_options jsonb, p_now timestamptz) RETURNS queen._new_job
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r queen._new_job;
+    r_job queen._new_job;
     v_priority text;
     v_debounce_key text;
     v_headers jsonb := '{}';
     v_problem text;
 BEGIN
-    r.payload := p_payload;
-    r.partition := 'Default';
+    r_job.payload := p_payload;
+    r_job.partition := 'Default';
     IF p_payload IS NULL THEN
         PERFORM queen._raise('QN400', 'payload must not be null; write the JSON null', 'payload');
     ELSIF strpos(p_payload, E'\\u') > 0 THEN
         PERFORM queen._check_surrogates(ARRAY[p_payload::json]);
     END IF;
     IF coalesce(p_options, '{}') IN ('{}', 'null') THEN
-        RETURN r;
+        RETURN r_job;
     END IF;
     PERFORM queen._check_job_options(p_options);
     -- PostgreSQL sets up each expression that it reaches anew in every transaction, so those of absent options are skipped.
-    r.deliver_at := queen._job_time(p_options, 'delayMs', 'deliverAt', p_now);
+    r_job.deliver_at := queen._job_time(p_options, 'delayMs', 'deliverAt', p_now);
     IF p_options ?| '{transactionId,partition,debounceKey}' THEN
         v_debounce_key := p_options ->> 'debounceKey';
-        r.id := p_options ->> 'transactionId';
-        r.partition := coalesce(p_options ->> 'partition', 'Default');
+        r_job.id := p_options ->> 'transactionId';
+        r_job.partition := coalesce(p_options ->> 'partition', 'Default');
         v_problem := CASE
-            WHEN octet_length(r.id) NOT BETWEEN 1 AND 65535 OR r.id COLLATE "C" ~ E'[\\x01-\\x1f\\x7f]'
+            WHEN octet_length(r_job.id) NOT BETWEEN 1 AND 65535 OR r_job.id COLLATE "C" ~ E'[\\x01-\\x1f\\x7f]'
                 THEN 'transactionId must have 1 to 65535 bytes and no control character'
-            WHEN r.partition = '' OR queen._is_bad_name(r.partition) THEN 'partition must have 1 to 255 characters and no control character'
-            WHEN v_debounce_key IS NOT NULL AND r.deliver_at IS NULL THEN 'debounceKey needs delayMs or deliverAt' END;
-        IF r.deliver_at IS NOT NULL AND coalesce(v_debounce_key, r.id) IS NOT NULL THEN
+            WHEN r_job.partition = '' OR queen._is_bad_name(r_job.partition)
+                THEN 'partition must have 1 to 255 characters and no control character'
+            WHEN v_debounce_key IS NOT NULL AND r_job.deliver_at IS NULL THEN 'debounceKey needs delayMs or deliverAt' END;
+        IF r_job.deliver_at IS NOT NULL AND coalesce(v_debounce_key, r_job.id) IS NOT NULL THEN
             -- As with pushes, different keys separate equal ids.
-            r.timer_key := queen._timer_key_prefix(p_options ->> 'partition') || coalesce(queen._debounce_prefix() || v_debounce_key, r.id);
+            r_job.timer_key := queen._timer_key_prefix(p_options ->> 'partition')
+                || coalesce(queen._debounce_prefix() || v_debounce_key, r_job.id);
             v_problem := coalesce(v_problem, CASE
                 WHEN queen._is_bad_key(v_debounce_key) OR octet_length(v_debounce_key) > 512
                     THEN 'debounceKey must have 1 to 512 bytes and no control character'
-                WHEN v_debounce_key IS NOT NULL AND octet_length(r.timer_key) > 1024
+                WHEN v_debounce_key IS NOT NULL AND octet_length(r_job.timer_key) > 1024
                     THEN 'debounceKey is too long together with its partition'
-                WHEN octet_length(r.timer_key) > 1024
+                WHEN octet_length(r_job.timer_key) > 1024
                     THEN 'transactionId of a delayed job must have at most 1024 bytes together with its partition' END);
         END IF;
     END IF;
@@ -104,24 +106,25 @@ BEGIN
             v_headers := v_headers || jsonb_build_object('regent-priority', v_priority);
             v_problem := coalesce(v_problem, CASE
                 WHEN v_priority NOT IN ('high', 'normal', 'low') THEN 'priority must be high, normal or low'
-                WHEN v_priority <> 'normal' AND r.partition <> 'Default' THEN 'priority cannot be combined with a partition' END);
+                WHEN v_priority <> 'normal' AND r_job.partition <> 'Default' THEN 'priority cannot be combined with a partition' END);
         END IF;
     END IF;
     IF p_options ?| '{unique,uniqueKey,expiresMs,expiresAt}' THEN
-        r.expires_at := date_trunc('milliseconds', queen._job_time(p_options, 'expiresMs', 'expiresAt', greatest(r.deliver_at, p_now)));
-        r.unique_key := coalesce(p_options ->> 'uniqueKey',
+        r_job.expires_at := date_trunc('milliseconds', queen._job_time(p_options, 'expiresMs', 'expiresAt', greatest(r_job.deliver_at, p_now)));
+        r_job.unique_key := coalesce(p_options ->> 'uniqueKey',
             CASE WHEN p_options -> 'unique' = 'true' THEN queen._payload_key(p_payload) END);
-        v_headers := v_headers || jsonb_strip_nulls(jsonb_build_object('regent-unique-key', r.unique_key,
-            'regent-expires-at', CASE WHEN r.expires_at IS NOT NULL THEN queen._utc_ms(r.expires_at) END));
+        v_headers := v_headers || jsonb_strip_nulls(jsonb_build_object('regent-unique-key', r_job.unique_key,
+            'regent-expires-at', CASE WHEN r_job.expires_at IS NOT NULL THEN queen._utc_ms(r_job.expires_at) END));
         v_problem := coalesce(v_problem, CASE
-            WHEN queen._is_bad_key(r.unique_key) THEN 'uniqueKey must have 1 to 1024 bytes and no control character'
+            WHEN queen._is_bad_key(r_job.unique_key) THEN 'uniqueKey must have 1 to 1024 bytes and no control character'
             WHEN (p_options ->> 'expiresMs')::numeric < 1 THEN 'expiresMs must be at least 1' END);
     END IF;
     IF v_problem IS NOT NULL THEN
         PERFORM queen._raise('QN400', v_problem, split_part(v_problem, ' ', 1));
     END IF;
-    r.headers := queen._headers_text(CASE WHEN r.deliver_at IS NULL THEN v_headers ELSE v_headers || '{"regent-deduplicate": "true"}' END);
-    RETURN r;
+    r_job.headers := queen._headers_text(
+        CASE WHEN r_job.deliver_at IS NULL THEN v_headers ELSE v_headers || '{"regent-deduplicate": "true"}' END);
+    RETURN r_job;
 END $$;
 
 -- Returns the jobs for the arguments of enqueue_many_v2. Raises QN400, which names the position of a job, or QN413.
@@ -130,14 +133,14 @@ RETURNS queen._new_job[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_now timestamptz := clock_timestamp();
-    v_each boolean := jsonb_typeof(p_options) = 'array';
+    v_options_per_job boolean := jsonb_typeof(p_options) = 'array';
     v_item integer := 0;
-    v_excess bigint := 0;
+    v_excess_digits bigint := 0;
     v_payload text;
     v_options jsonb;
-    v_ruled jsonb;
+    v_ruled_options jsonb;
     v_field text;
-    r queen._new_job;
+    r_job queen._new_job;
     v_jobs queen._new_job[] := '{}';
 BEGIN
     IF p_payloads IS NULL THEN
@@ -146,31 +149,31 @@ BEGIN
         PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'p_payloads');
     ELSIF cardinality(p_payloads) > p_max_jobs THEN
         PERFORM queen._raise('QN413', format('jobs has more than %s elements; split the call', p_max_jobs), 'jobs');
-    ELSIF (CASE WHEN v_each THEN jsonb_array_length(p_options) <> cardinality(p_payloads) END) THEN
+    ELSIF (CASE WHEN v_options_per_job THEN jsonb_array_length(p_options) <> cardinality(p_payloads) END) THEN
         PERFORM queen._raise('QN400', 'p_options must be one object, or an array with one for each payload', 'p_options');
     END IF;
     p_options := p_options #> '{}'; -- decompresses it once
     -- A loop, so that an error can name its job. It writes nothing.
     BEGIN
         FOREACH v_payload IN ARRAY p_payloads LOOP
-            v_options := CASE WHEN v_each THEN p_options -> v_item ELSE p_options END;
+            v_options := CASE WHEN v_options_per_job THEN p_options -> v_item ELSE p_options END;
             IF v_options -> 'debounceKey' <> 'null' AND cardinality(p_payloads) > 1 THEN
                 PERFORM queen._raise('QN400', 'debounceKey needs a call with only one job', 'debounceKey');
             END IF;
-            v_ruled := CASE WHEN p_rules <> '{}' THEN queen._apply_job_rules(v_options, p_rules) ELSE v_options END;
+            v_ruled_options := CASE WHEN p_rules <> '{}' THEN queen._apply_job_rules(v_options, p_rules) ELSE v_options END;
             IF p_rules ? 'parameters' THEN
-                SELECT c.payload, c.options INTO v_payload, v_ruled FROM queen._apply_parameters(p_rules, v_payload, v_ruled) c;
+                SELECT c.payload, c.options INTO v_payload, v_ruled_options FROM queen._apply_parameters(p_rules, v_payload, v_ruled_options) c;
             END IF;
-            r := queen._parse_job(v_payload, v_ruled, v_now);
-            IF r.unique_key IS NOT NULL AND v_options ->> 'uniqueKey' IS NULL AND cardinality(p_payloads) > 1 THEN
-                v_excess := v_excess + queen._excess_digits(v_payload);
-                IF v_excess > 16777216 THEN
+            r_job := queen._parse_job(v_payload, v_ruled_options, v_now);
+            IF r_job.unique_key IS NOT NULL AND v_options ->> 'uniqueKey' IS NULL AND cardinality(p_payloads) > 1 THEN
+                v_excess_digits := v_excess_digits + queen._excess_digits(v_payload);
+                IF v_excess_digits > 16777216 THEN
                     PERFORM queen._raise('QN413', 'the numbers in the payloads have too many digits; give each job a uniqueKey', 'jobs');
                 END IF;
             END IF;
             v_item := v_item + 1;
-            r.item := v_item;
-            v_jobs := array_append(v_jobs, r);
+            r_job.item := v_item;
+            v_jobs := array_append(v_jobs, r_job);
         END LOOP;
     EXCEPTION WHEN SQLSTATE 'QN400' THEN
         GET STACKED DIAGNOSTICS v_field = PG_EXCEPTION_DETAIL;

@@ -3,9 +3,10 @@
 
 /*
  * Returns an element for each group, or NULL if no message needs the rules of a task. The element has the group's jobs, or is
- * NULL if the group is pushed as it is. p_accepted_at has a time for each group, if the messages have been accepted earlier.
+ * NULL if the group is pushed as it is. p_own_options marks the items that a task's own code has sent, which keep their options.
+ * p_accepted_at has a time for each group, if the messages have been accepted earlier.
  *
- * Raises:    without p_accepted_at, as _jobs_of_messages.
+ * Raises:    without p_accepted_at, QN400 for an invalid or ambiguous message, or one that cannot meet the task's rules; QN413.
  */
 CREATE OR REPLACE FUNCTION queen._ruled_groups(
     r_push queen._push_request,
@@ -69,7 +70,7 @@ END $$;
 /*
  * Reserves the unique keys of _ruled_groups, for a caller that locks partitions before it calls _push_by_rules.
  *
- * Locks:     as _reserve_keys, for each queue in order.
+ * Locks:     the unique keys that are free, by queue and key.
  */
 CREATE OR REPLACE FUNCTION queen._reserve_ruled_keys(p_tenant_id uuid, p_groups queen._ruled_group[]) RETURNS void
 LANGUAGE plpgsql VOLATILE STRICT AS $$
@@ -88,7 +89,8 @@ END $$;
 /*
  * Stores the jobs of one of _ruled_groups, and returns a row for each segment, timer and duplicate. p_grp counts from 0.
  *
- * Locks:     as _store_jobs. With p_skip_locked, the group is busy if it would have to wait.
+ * Locks:     unique keys, timers in key order, partitions in id order, then the ids of jobs. With p_skip_locked, the group is busy if
+ *            it would have to wait.
  */
 CREATE OR REPLACE FUNCTION queen._push_ruled_group(p_tenant_id uuid, p_grp integer, r_group queen._ruled_group, p_skip_locked boolean)
 RETURNS queen.push_row[]
@@ -98,7 +100,7 @@ DECLARE
     v_jobs queen._new_job[] := r_group.jobs;
     v_rows queen.push_row[];
     r_row queen.push_row;
-    r record;
+    r_job record;
 BEGIN
     IF p_skip_locked THEN
         BEGIN
@@ -115,7 +117,7 @@ BEGIN
             RETURN ARRAY[r_row];
         END;
     END IF;
-    FOR r IN
+    FOR r_job IN
         SELECT j.*, m.* FROM queen._store_jobs(p_tenant_id, r_group.queue, v_jobs,
             p_in_transaction => false, p_sealed => r_group.sealed, p_producer_sub => NULL, p_finds_canceling => false,
             p_awaits_keys => false) j
@@ -123,28 +125,29 @@ BEGIN
         ORDER BY j.duplicate, m.partition_id, m.at, j.item
     LOOP
         -- Callers derive a message's id from its position in the row.
-        IF NOT r.duplicate AND r.partition_id = r_row.partition_id AND r.message_id = queen._frame_id(r_row.id_base, r_row.frames) THEN
-            r_row.items := r_row.items || r.item;
+        IF NOT r_job.duplicate AND r_job.partition_id = r_row.partition_id
+           AND r_job.message_id = queen._frame_id(r_row.id_base, r_row.frames) THEN
+            r_row.items := r_row.items || r_job.item;
             r_row.frames := r_row.frames + 1;
             CONTINUE;
         ELSIF r_row.status IS NOT NULL THEN
             v_rows := array_append(v_rows, r_row);
         END IF;
         r_row := queen._unstored_row(p_grp, 'duplicate');
-        r_row.items := ARRAY[r.item];
-        r_row.partition_id := r.partition_id;
-        r_row.referenced_partition := r.partition;
-        IF r.duplicate THEN
-            r_row.item_ids := ARRAY[r.message_id];
-            r_row.item_offsets := ARRAY[coalesce(r.at, -1)];
+        r_row.items := ARRAY[r_job.item];
+        r_row.partition_id := r_job.partition_id;
+        r_row.referenced_partition := r_job.partition;
+        IF r_job.duplicate THEN
+            r_row.item_ids := ARRAY[r_job.message_id];
+            r_row.item_offsets := ARRAY[coalesce(r_job.at, -1)];
         ELSE
             r_row.status := 'queued';
             r_row.frames := 1;
-            r_row.id_base := r.message_id;
-            r_row.base_offset := coalesce(r.at, -1);
+            r_row.id_base := r_job.message_id;
+            r_row.base_offset := coalesce(r_job.at, -1);
         END IF;
-        IF r.at IS NULL OR r.duplicate AND r.transaction_id IS DISTINCT FROM v_jobs[r.item + 1].id THEN
-            r_row.reference := r.reference;
+        IF r_job.at IS NULL OR r_job.duplicate AND r_job.transaction_id IS DISTINCT FROM v_jobs[r_job.item + 1].id THEN
+            r_row.reference := r_job.reference;
         END IF;
     END LOOP;
     RETURN array_append(v_rows, r_row);
@@ -154,7 +157,8 @@ END $$;
  * Does what _push does, and stores the groups that have an element in p_groups as jobs. A group of one message can be for
  * one consumer group; see loaded_copies.sql.
  *
- * Locks:     as _push or _push_ruled_group, for one group after the other.
+ * Locks:     partitions in id order, then the ids of jobs. If a group has jobs or is for one consumer group, each group takes its
+ *            locks in turn, beginning with its unique keys and timers.
  */
 CREATE OR REPLACE FUNCTION queen._push_by_rules(
     r_push queen._push_request,

@@ -3,26 +3,27 @@ CREATE OR REPLACE FUNCTION queen._push_jobs(p_tenant_id uuid, p_queue text, p_jo
 RETURNS SETOF queen.enqueued_job
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r record;
+    r_items record;
     v_queues text[];
     v_ids text[];
     v_rows queen.push_row[];
-    r_out queen.enqueued_job;
+    r_result queen.enqueued_job;
 BEGIN
     IF cardinality(p_jobs) = 1 AND p_jobs[1].deliver_at IS NULL AND NOT p_sealed THEN
-        r_out := queen._push_job(p_tenant_id, p_queue, p_jobs[1], p_producer_sub, p_skip_locked => false);
-        IF r_out.item IS NOT NULL THEN
-            RETURN NEXT r_out;
+        r_result := queen._push_job(p_tenant_id, p_queue, p_jobs[1], p_producer_sub, p_skip_locked => false);
+        IF r_result.item IS NOT NULL THEN
+            RETURN NEXT r_result;
             RETURN;
         END IF;
     END IF;
-    -- The payloads are looked up afterward, because each step of the sort would copy them, and large ones to disk.
+    -- Make a group of each partition's jobs. The payloads are looked up afterward, because each step of the sort would copy them,
+    -- and large ones to disk.
     SELECT array_agg(j.item) AS items, array_agg(p_jobs[j.place].payload) AS payloads, array_agg(j.id) AS ids,
         array_agg(j.headers) AS headers,
         array_agg(j.expires_at) AS expiries, array_agg(coalesce(j.producer_sub, p_producer_sub)) AS subs,
         array_agg(j.message_key) AS keys, array_agg(j.trace_id) AS trace_ids, array_agg(j.nonce) FILTER (WHERE j.is_first) AS nonces,
         array_agg(j.partition) FILTER (WHERE j.is_first) AS partitions, array_agg(j.size) FILTER (WHERE j.is_first) AS counts
-    INTO r
+    INTO r_items
     FROM (
         SELECT x.*, x.item = min(x.item) OVER w AS is_first, (count(*) OVER w)::integer AS size
         FROM (
@@ -33,23 +34,23 @@ BEGIN
         WINDOW w AS (PARTITION BY x.partition COLLATE "C")
         ORDER BY x.partition COLLATE "C", x.item
     ) j;
-    IF r.items IS NULL THEN
+    IF r_items.items IS NULL THEN
         RETURN;
     END IF;
-    v_queues := array_fill(p_queue, ARRAY[cardinality(r.counts)]);
-    v_ids := r.ids;
-    PERFORM queen._check_priorities(p_tenant_id, v_queues, r.partitions, r.counts, r.headers);
+    v_queues := array_fill(p_queue, ARRAY[cardinality(r_items.counts)]);
+    v_ids := r_items.ids;
+    PERFORM queen._check_priorities(p_tenant_id, v_queues, r_items.partitions, r_items.counts, r_items.headers);
     v_rows := queen._push(
-        queen._new_push_request(p_tenant_id, v_queues, r.partitions, r.counts, CASE WHEN r.nonces[1] IS NOT NULL THEN r.nonces END,
-            array_fill(p_sealed, ARRAY[cardinality(r.counts)])),
-        r.payloads, queen._unless_all_null(r.ids), queen._unless_all_null(r.keys), queen._unless_all_null(r.trace_ids),
-        queen._unless_all_null(r.subs), queen._unless_all_null(r.headers));
+        queen._new_push_request(p_tenant_id, v_queues, r_items.partitions, r_items.counts,
+            CASE WHEN r_items.nonces[1] IS NOT NULL THEN r_items.nonces END, array_fill(p_sealed, ARRAY[cardinality(r_items.counts)])),
+        r_items.payloads, queen._unless_all_null(r_items.ids), queen._unless_all_null(r_items.keys),
+        queen._unless_all_null(r_items.trace_ids), queen._unless_all_null(r_items.subs), queen._unless_all_null(r_items.headers));
     PERFORM queen._raise(u.code, u.error, 'p_sealed[0]') FROM unnest(v_rows) u WHERE u.code IS NOT NULL;
-    PERFORM queen._record_expiries(v_rows, r.counts, r.expiries) WHERE array_remove(r.expiries, NULL) <> '{}';
+    PERFORM queen._record_expiries(v_rows, r_items.counts, r_items.expiries) WHERE array_remove(r_items.expiries, NULL) <> '{}';
     RETURN QUERY
-    SELECT r.items[m.item], queen._encode_reference(p_queue, queen._partition_name(m.partition_id), m.id, m.at, p_deliver_at => NULL),
+    SELECT r_items.items[m.item], queen._encode_reference(p_queue, queen._partition_name(m.partition_id), m.id, m.at, p_deliver_at => NULL),
         m.status = 'duplicate', m.id
-    FROM (SELECT x.*, coalesce(v_ids[x.item], x.generated_id) AS id FROM queen._pushed_items(v_rows, r.counts) x OFFSET 0) m;
+    FROM (SELECT x.*, coalesce(v_ids[x.item], x.generated_id) AS id FROM queen._pushed_items(v_rows, r_items.counts) x OFFSET 0) m;
 END $$;
 
 -- Stores the only job of a call with _append_one, and returns NULL where that does.
@@ -57,19 +58,20 @@ CREATE OR REPLACE FUNCTION queen._push_job(p_tenant_id uuid, p_queue text, r_job
 RETURNS queen.enqueued_job
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r queen._appended;
+    r_appended queen._appended;
     r_row queen.push_row;
 BEGIN
     PERFORM queen._check_priorities(p_tenant_id, ARRAY[p_queue], ARRAY[r_job.partition], '{1}', ARRAY[r_job.headers]);
-    r := queen._append_one(p_tenant_id, p_queue, r_job.partition, r_job.payload, r_job.id, r_job.message_key, r_job.headers,
+    r_appended := queen._append_one(p_tenant_id, p_queue, r_job.partition, r_job.payload, r_job.id, r_job.message_key, r_job.headers,
         ROW(r_job.nonce, p_skip_locked, r_job.trace_id::uuid, coalesce(r_job.producer_sub, p_producer_sub))::queen._server_arguments);
-    IF r.at IS NULL THEN
+    IF r_appended.at IS NULL THEN
         RETURN NULL;
     ELSIF r_job.expires_at IS NOT NULL THEN
-        SELECT 'queued', r.partition_id, r.at, 0, 1
+        SELECT 'queued', r_appended.partition_id, r_appended.at, 0, 1
         INTO r_row.status, r_row.partition_id, r_row.base_offset, r_row.first_item, r_row.frames;
         PERFORM queen._record_expiries(ARRAY[r_row], '{1}', ARRAY[r_job.expires_at]);
     END IF;
-    RETURN ROW(r_job.item, queen._encode_reference(p_queue, r.partition, r.transaction_id, r.at, p_deliver_at => NULL), false,
-        r.transaction_id)::queen.enqueued_job;
+    RETURN ROW(r_job.item,
+        queen._encode_reference(p_queue, r_appended.partition, r_appended.transaction_id, r_appended.at, p_deliver_at => NULL),
+        false, r_appended.transaction_id)::queen.enqueued_job;
 END $$;

@@ -3,8 +3,9 @@
  *
  * Locks:     the cursors of the groups in which it is retrying, then its open messages; waits at most 5 s for each.
  * Isolation: READ COMMITTED only.
- * Bounds:    as get_job_v1.
- * Raises:    as get_job_v1; 55P03.
+ * Bounds:    a few index lookups for each group and redrive of the job. For an old reference without an offset, also the ids of up to
+ *            10,000 segments.
+ * Raises:    QN400 for an invalid reference or group; QN403 for another tenant; 55P03.
  */
 CREATE OR REPLACE FUNCTION queen.retry_job_v1(p_reference text, p_group text DEFAULT NULL, p_tenant_id uuid DEFAULT NULL)
 RETURNS SETOF queen.job_row

@@ -24,35 +24,35 @@ CREATE OR REPLACE FUNCTION queen._schedule_job(
 ) RETURNS queen.enqueued_job
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r queen.log_timers;
+    r_timer queen.log_timers;
     r_stored queen.timer_result_row;
     v_reference text;
     v_request text;
 BEGIN
-    r.tenant_id := p_tenant_id;
-    r.queue := p_queue;
-    r.encrypted := p_sealed;
-    r.producer_sub := p_producer_sub;
+    r_timer.tenant_id := p_tenant_id;
+    r_timer.queue := p_queue;
+    r_timer.encrypted := p_sealed;
+    r_timer.producer_sub := p_producer_sub;
     -- With an id of its own, the timer records where it has fired.
-    r.transaction_id := coalesce(r_job.id, queen._new_job_id(p_queue));
-    r.timer_key := coalesce(r_job.timer_key,
-        concat(replace(replace(nullif(r_job.partition, 'Default'), '%', '%25'), '/', '%2F') || '/', r.transaction_id));
-    r.partition := r_job.partition;
-    r.payload := r_job.payload;
-    r.headers := r_job.headers;
-    r.deliver_at := r_job.deliver_at;
-    r.expires_at := r_job.expires_at;
-    r.updated_at := p_requested_at;
+    r_timer.transaction_id := coalesce(r_job.id, queen._new_job_id(p_queue));
+    r_timer.timer_key := coalesce(r_job.timer_key,
+        concat(replace(replace(nullif(r_job.partition, 'Default'), '%', '%25'), '/', '%2F') || '/', r_timer.transaction_id));
+    r_timer.partition := r_job.partition;
+    r_timer.payload := r_job.payload;
+    r_timer.headers := r_job.headers;
+    r_timer.deliver_at := r_job.deliver_at;
+    r_timer.expires_at := r_job.expires_at;
+    r_timer.updated_at := p_requested_at;
     IF r_job.key_role IS NOT NULL THEN
-        r.key_role := r_job.key_role;
-        r.unique_key := r_job.unique_key;
-        r.repeated_job := r_job.repeated_job;
+        r_timer.key_role := r_job.key_role;
+        r_timer.unique_key := r_job.unique_key;
+        r_timer.repeated_job := r_job.repeated_job;
     END IF;
-    r_stored := queen._store_timer(r, p_sequence);
-    v_reference := queen._encode_reference(p_queue, r.partition, r_stored.transaction_id, p_offset => NULL,
+    r_stored := queen._store_timer(r_timer, p_sequence);
+    v_reference := queen._encode_reference(p_queue, r_timer.partition, r_stored.transaction_id, p_offset => NULL,
         p_deliver_at => r_stored.deliver_at);
     IF r_job.id IS NOT NULL THEN
-        v_request := queen._debounce_request_key(p_queue, r.timer_key, r_job.id);
+        v_request := queen._debounce_request_key(p_queue, r_timer.timer_key, r_job.id);
         IF v_request IS NOT NULL THEN
             -- Only the holder of the timer writes this row, so it can be locked out of order.
             PERFORM queen._kv_put(p_tenant_id, 'regent.jobs', v_request, to_jsonb(v_reference),

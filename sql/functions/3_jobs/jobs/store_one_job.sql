@@ -2,7 +2,7 @@
  * The short path of enqueue_v2 for a job whose queue and payload it has checked. The job becomes an arrival or a message. Returns
  * NULL, having stored nothing, if it is unique or expiring, if it repeats a canceled job, or if its options are invalid.
  *
- * Locks:     none for an arrival; otherwise as push_v2.
+ * Locks:     none for an arrival; otherwise the partition, then the job's id. Waits at most 5 s for each.
  */
 CREATE OR REPLACE FUNCTION queen._store_one_job(p_tenant_id uuid, p_queue text, p_queue_id uuid, p_ordered boolean, p_payload text, p_options jsonb)
 RETURNS queen.enqueued_job_v2
@@ -90,8 +90,8 @@ BEGIN
         RETURN NULL;
     END IF;
     v_timeout := queen._limit_lock_wait();
-    r_job := queen._schedule_job(p_tenant_id, p_queue, (queen._parse_jobs(ARRAY[p_payload], p_options, p_rules => NULL,
-        p_max_jobs => 1))[1],
+    r_job := queen._schedule_job(p_tenant_id, p_queue,
+        (queen._parse_jobs(ARRAY[p_payload], p_options, p_rules => NULL, p_max_jobs => 1))[1],
         p_sealed => false, p_producer_sub => NULL, p_sequence => nextval('queen.log_timers_id_seq'));
     v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN ROW(0, r_job.reference, r_job.duplicate, r_job.transaction_id, false)::queen.enqueued_job_v2;

@@ -15,20 +15,20 @@ BEGIN
     END IF;
     -- A job can have several results, of which the last counts. The first is needed for ids that job_ids lacks.
     RETURN QUERY
-    SELECT j.item, queen.reference_v1(p_queue, t.name, j.id, f.at), true, j.id
-    FROM queen._named_queue(p_tenant_id, p_queue) q
+    SELECT job.item, queen.reference_v1(p_queue, target.name, job.id, earlier.at), true, job.id
+    FROM queen._named_queue(p_tenant_id, p_queue) queue
     CROSS JOIN LATERAL (
         SELECT * FROM unnest(p_jobs) x WHERE x.id IS NOT NULL AND num_nonnulls(x.deliver_at, x.unique_key, x.timer_key) > 0
-          AND q.dedup_window_seconds > 0
-        OFFSET 0) j
-    CROSS JOIN LATERAL (SELECT * FROM queen._timer_partition(p_tenant_id, p_queue, j.partition, j.id, j.headers) OFFSET 0) t
+          AND queue.dedup_window_seconds > 0
+        OFFSET 0) job
+    CROSS JOIN LATERAL (SELECT * FROM queen._timer_partition(p_tenant_id, p_queue, job.partition, job.id, job.headers) OFFSET 0) target
     CROSS JOIN LATERAL (
-        SELECT p.id, queen._find_hashed(p.id, (SELECT x.log_start FROM queen.log_partitions x WHERE x.id = p.id), j.id) AS at
-        FROM queen._named_partition(q.id, t.name) p OFFSET 0) f
-    WHERE f.at IS NOT NULL AND greatest(j.deliver_at, clock_timestamp())
-        <= (SELECT s.created_at FROM queen._segment_at(f.id, f.at) s) + make_interval(secs => q.dedup_window_seconds)
-      AND CASE WHEN f.at IS NOT NULL THEN (
-        SELECT true FROM queen._id_rows(q.id, j.partition, j.id) k WHERE k.released_at IS NOT NULL LIMIT 1) IS NULL END;
+        SELECT p.id, queen._find_hashed(p.id, (SELECT x.log_start FROM queen.log_partitions x WHERE x.id = p.id), job.id) AS at
+        FROM queen._named_partition(queue.id, target.name) p OFFSET 0) earlier
+    WHERE earlier.at IS NOT NULL AND greatest(job.deliver_at, clock_timestamp())
+        <= (SELECT s.created_at FROM queen._segment_at(earlier.id, earlier.at) s) + make_interval(secs => queue.dedup_window_seconds)
+      AND CASE WHEN earlier.at IS NOT NULL THEN (
+        SELECT true FROM queen._id_rows(queue.id, job.partition, job.id) k WHERE k.released_at IS NOT NULL LIMIT 1) IS NULL END;
     -- Most of these jobs have a generated id, and then the last statement is not started.
     FOREACH r_job IN ARRAY p_jobs LOOP
         CONTINUE WHEN r_job.id IS NULL OR num_nonnulls(r_job.deliver_at, r_job.unique_key, r_job.timer_key) = 0;
@@ -88,7 +88,7 @@ END $$;
  * Cancels the scheduled jobs that delayed ones replace by their id although their timers have other keys, because only one of
  * the two has a partition key. Returns the positions of the replacing jobs.
  *
- * Locks:     as _delete_timer.
+ * Locks:     the timer rows in key order; waits for one that is being fired.
  */
 CREATE OR REPLACE FUNCTION queen._cancel_under_other_keys(p_tenant_id uuid, p_queue text, p_jobs queen._new_job[]) RETURNS integer[]
 LANGUAGE plpgsql VOLATILE AS $$

@@ -23,24 +23,24 @@ LANGUAGE plpgsql STABLE STRICT
 SET enable_sort = on AS $$
 DECLARE
     r_ref queen._reference := queen._parse_reference(p_reference);
-    r queen.job_row_v2;
+    r_job queen.job_row_v2;
 BEGIN
     -- For the stored message of a task, its state in one group decides, unless the job goes on as another message.
     IF r_ref."offset" IS NOT NULL THEN
-        SELECT s.state INTO r.state
+        SELECT s.state INTO r_job.state
         FROM queen.queue_definitions d
         CROSS JOIN LATERAL (SELECT * FROM queen._named_partition(d.queue_id, r_ref.partition) OFFSET 0) p
         CROSS JOIN LATERAL queen._states(p.id, queen._definition_group(d.definition), r_ref."offset", r_ref."offset", clock_timestamp()) s
         WHERE d.tenant_id = p_tenant_id AND d.queue = r_ref.queue AND d.expires_at IS NULL
           AND (queen._stored_subscription(d.queue_id, queen._definition_group(d.definition))).id IS NOT NULL
           AND queen._id_at(p.id, 0, r_ref."offset") = r_ref.transaction_id COLLATE "C";
-        IF r.state NOT IN ('discarded', 'redriven', 'unknown') THEN
-            RETURN queen._job_word(r.state);
+        IF r_job.state NOT IN ('discarded', 'redriven', 'unknown') THEN
+            RETURN queen._job_word(r_job.state);
         END IF;
     END IF;
-    r := queen._job_status(p_tenant_id, p_reference, p_group => NULL);
-    RETURN CASE WHEN r.queue <> r_ref.queue COLLATE "C" THEN 'unknown'
-        WHEN r.state = 'scheduled' AND r.expires_at <= r.run_at THEN 'canceled' ELSE r.state END;
+    r_job := queen._job_status(p_tenant_id, p_reference, p_group => NULL);
+    RETURN CASE WHEN r_job.queue <> r_ref.queue COLLATE "C" THEN 'unknown'
+        WHEN r_job.state = 'scheduled' AND r_job.expires_at <= r_job.run_at THEN 'canceled' ELSE r_job.state END;
 END $$;
 
 -- Reports whether a job with this _holder_state holds its key. This function and the next are inlined.
@@ -78,8 +78,8 @@ LANGUAGE plpgsql STABLE
 SET enable_sort = on AS $$
 BEGIN
     RETURN CASE p_state WHEN 'canceling' THEN true
-        WHEN 'retrying' THEN ((queen._job_status(p_tenant_id, p_reference,
-            p_group => NULL)).expires_at <= clock_timestamp()) IS TRUE ELSE false END;
+        WHEN 'retrying' THEN ((queen._job_status(p_tenant_id, p_reference, p_group => NULL)).expires_at <= clock_timestamp()) IS TRUE
+        ELSE false END;
 END $$;
 
 -- Returns the first job that waits for a key to become free; see held_keys.sql. The function is inlined.
@@ -121,8 +121,8 @@ LANGUAGE plpgsql STABLE AS $$
 BEGIN
     SELECT h.reference, h.state INTO reference, state FROM queen._key_holder(k, p_skips_job, p_skips_predecessor) h;
     IF reference IS NULL THEN
-        SELECT queen._encode_reference(t.queue, t.partition, t.transaction_id, p_offset => NULL,
-            p_deliver_at => t.deliver_at), 'scheduled' INTO reference, state
+        SELECT queen._encode_reference(t.queue, t.partition, t.transaction_id, p_offset => NULL, p_deliver_at => t.deliver_at), 'scheduled'
+        INTO reference, state
         FROM queen._first_waiter(k.tenant_id, k.queue, k.key) t WHERE t.deliver_at <= clock_timestamp();
     END IF;
     is_predecessor := CASE WHEN p_follows IS NULL OR reference IS NULL THEN false
@@ -139,7 +139,7 @@ END $$;
  * Locks:     the reserved keys in order, before any timer or partition.
  * Isolation: any. Above READ COMMITTED, the snapshot decides whether a job has ended, and a key that another transaction
  *            has taken since causes 40001.
- * Bounds:    as get_job_v2 without a group, for each key that has a row.
+ * Bounds:    a job's status for each key that has a row.
  */
 CREATE OR REPLACE FUNCTION queen._reserve_unique_keys(p_tenant_id uuid, p_queue text, p_keys text[], p_ended text[], p_follows text)
 RETURNS TABLE (key text, reference text, state text, is_predecessor boolean, is_own boolean)
@@ -191,7 +191,7 @@ BEGIN
     END LOOP;
 END $$;
 
--- Is _reserve_unique_keys for jobs that follow no other.
+-- Calls _reserve_unique_keys for jobs that never start after a predecessor. Returns the keys that are held, with their holders.
 CREATE OR REPLACE FUNCTION queen._reserve_keys(p_tenant_id uuid, p_queue text, p_keys text[], p_ended text[] DEFAULT NULL)
 RETURNS TABLE (key text, reference text)
 LANGUAGE plpgsql VOLATILE AS $$

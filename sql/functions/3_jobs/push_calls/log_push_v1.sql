@@ -12,12 +12,12 @@
  * A group fails with QN409 if it has plaintext for an encrypted queue, or if p_sealed disagrees with the queue. Without
  * p_sealed, any payload shaped like an envelope counts as one.
  *
- * Locks:     missing queues in name order, missing partitions, then partitions in id order, FOR NO KEY UPDATE. Before
- *            them, without waiting, those of _free_numbers and _pool_own_ids. After them, as _claim_ids. If a
- *            message needs the rules of a task, as _push_by_rules.
+ * Locks:     free spread partitions, without waiting; missing queues in name order; missing partitions; partitions in id order, FOR NO
+ *            KEY UPDATE; then the ids of jobs. If a message needs the rules of a task, each group takes its locks in turn, beginning
+ *            with its unique keys and timers.
  * Isolation: any; above READ COMMITTED, a concurrent push causes 40001.
- * Raises:    QN400 for mismatched arrays, invalid names, a partition that a numbered queue does not have, and as
- *            _check_priorities, _check_own_call and _ruled_groups; 40001 if a partition is deleted concurrently; QN503 if
+ * Raises:    QN400 for mismatched arrays, invalid names, a partition that a numbered queue does not have, a priority without effect,
+ *            and a message that is ambiguous or cannot meet its task's rules; 40001 if a partition is deleted concurrently; QN503 if
  *            the call has been abandoned.
  */
 CREATE OR REPLACE FUNCTION queen.log_push_v1(

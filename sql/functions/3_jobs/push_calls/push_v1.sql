@@ -1,8 +1,9 @@
 /*
  * Pushes one message in the caller's transaction.
  *
- * Locks:     as log_push_v1; waits at most 5 s, or the caller's lock_timeout if that is shorter.
- * Isolation: as log_push_v1.
+ * Locks:     a missing queue or partition, the partition's row, then the id of a job; first its unique key if its task has one. Waits
+ *            at most 5 s, or the caller's lock_timeout if that is shorter.
+ * Isolation: any; above READ COMMITTED, a concurrent push causes 40001.
  * Raises:    QN400; QN409 for an encrypted queue; 40001 and 55P03, after which the transaction can be retried.
  */
 CREATE OR REPLACE FUNCTION queen.push_v1(

@@ -4,11 +4,11 @@
  * transaction that holds one partition and waits for a cursor of another. FOR KEY SHARE prevents this without
  * blocking pushes.
  *
- * Locks:     missing queues and partitions as _provision; then partitions in id order, FOR NO KEY UPDATE for pushes
- *            and FOR KEY SHARE for acks only.
+ * Locks:     missing queues and partitions in name order; then partitions in id order, FOR NO KEY UPDATE for pushes and FOR KEY SHARE
+ *            for acks only.
  * Isolation: READ COMMITTED.
  * Bounds:    the partitions of the call.
- * Raises:    as _provision; 40001 if a target queue or partition is deleted concurrently.
+ * Raises:    QN400 for an invalid name; 40001 if a target queue or partition is deleted concurrently.
  */
 CREATE OR REPLACE FUNCTION queen._lock_transaction(
     p_queues text[],

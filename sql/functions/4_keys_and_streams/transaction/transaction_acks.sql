@@ -4,7 +4,7 @@
  * names any lease, a group without a lease id uses the cursor's current lease, or failing that the only required
  * lease. An open message that is already finished aborts the call too.
  *
- * Locks:     as _apply_acks, in (partition, group) order.
+ * Locks:     the cursors in (partition, group) order, each followed by its open messages.
  * Isolation: READ COMMITTED.
  * Bounds:    the items of the call; see _resolve_ids.
  * Raises:    QN409 'QTXN: ...' with detail p_ack_transaction_ids[k], k counted from 0.
@@ -22,53 +22,54 @@ CREATE OR REPLACE FUNCTION queen._transaction_acks(
 ) RETURNS SETOF queen.transaction_row
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r_grp record;
+    r_run record;
     r_request queen._ack_request;
     r_ack queen.ack_row;
-    r_out queen.transaction_row;
+    r_result queen.transaction_row;
     v_required text[] := ARRAY(SELECT DISTINCT l COLLATE "C" FROM unnest(p_required_leases) l WHERE l <> '');
-    v_named boolean := cardinality(v_required) > 0 OR EXISTS (SELECT FROM unnest(p_lease_ids) l WHERE l <> '');
+    v_names_lease boolean := cardinality(v_required) > 0 OR EXISTS (SELECT FROM unnest(p_lease_ids) l WHERE l <> '');
 BEGIN
-    r_out.kind := 'ack';
-    r_out.duplicate := false;
+    r_result.kind := 'ack';
+    r_result.duplicate := false;
     r_request.require_lease := p_require_lease;
-    FOR r_grp IN
-        SELECT u.*, u.upto - u.cnt AS start
+    -- A run of consecutive acks has one partition, group and lease. A loop guarantees the lock order.
+    FOR r_run IN
+        SELECT u.*, u.last_item - u.size AS start
         FROM (
-            SELECT w.*, (sum(w.cnt) OVER (ORDER BY w.ord))::integer AS upto
-            FROM unnest(p_partition_ids, p_groups, p_lease_ids, p_counts) WITH ORDINALITY w (id, grp, lease, cnt, ord)
+            SELECT w.*, (sum(w.size) OVER (ORDER BY w.ord))::integer AS last_item
+            FROM unnest(p_partition_ids, p_groups, p_lease_ids, p_counts) WITH ORDINALITY w (id, grp, lease, size, ord)
         ) u
-        WHERE u.cnt > 0
+        WHERE u.size > 0
         ORDER BY u.id, u.grp COLLATE "C", u.ord
     LOOP
-        r_request.lease_id := nullif(r_grp.lease, '');
+        r_request.lease_id := nullif(r_run.lease, '');
         IF r_request.lease_id IS NULL AND cardinality(v_required) = 1 AND queen._is_open_lease(v_required[1]) THEN
             r_request.lease_id := v_required[1];
-        ELSIF r_request.lease_id IS NULL AND v_named THEN
+        ELSIF r_request.lease_id IS NULL AND v_names_lease THEN
             -- Lock the cursor before reading its lease holder.
             PERFORM FROM queen.log_consumers c
-            WHERE c.partition_id = r_grp.id AND c.consumer_group = r_grp.grp FOR UPDATE;
+            WHERE c.partition_id = r_run.id AND c.consumer_group = r_run.grp FOR UPDATE;
             r_request.lease_id := coalesce(
                 (SELECT c.worker_id FROM queen.log_consumers c
-                    WHERE c.partition_id = r_grp.id AND c.consumer_group = r_grp.grp),
+                    WHERE c.partition_id = r_run.id AND c.consumer_group = r_run.grp),
                 CASE WHEN cardinality(v_required) = 1 THEN v_required[1] END);
         END IF;
-        r_request.partition_id := r_grp.id;
-        r_request.consumer_group := r_grp.grp;
-        r_request.transaction_ids := queen._elements(p_ids, r_grp.start + 1, r_grp.upto);
-        r_request.statuses := queen._elements(p_statuses, r_grp.start + 1, r_grp.upto);
-        r_request.errors := queen._elements(p_errors, r_grp.start + 1, r_grp.upto);
+        r_request.partition_id := r_run.id;
+        r_request.consumer_group := r_run.grp;
+        r_request.transaction_ids := queen._elements(p_ids, r_run.start + 1, r_run.last_item);
+        r_request.statuses := queen._elements(p_statuses, r_run.start + 1, r_run.last_item);
+        r_request.errors := queen._elements(p_errors, r_run.start + 1, r_run.last_item);
         FOREACH r_ack IN ARRAY ARRAY(SELECT a FROM queen._apply_acks(r_request) a ORDER BY a.item) LOOP
-            r_out.item := r_grp.start + r_ack.item;
+            r_result.item := r_run.start + r_ack.item;
             IF NOT r_ack.success AND r_ack.error NOT LIKE 'already committed:%' THEN
-                PERFORM queen._raise('QN409', 'QTXN: ' || r_ack.error, format('p_ack_transaction_ids[%s]', r_out.item));
+                PERFORM queen._raise('QN409', 'QTXN: ' || r_ack.error, format('p_ack_transaction_ids[%s]', r_result.item));
             END IF;
-            r_out.success := r_ack.success;
-            r_out.partition_id := r_grp.id;
-            r_out.lease_released := r_ack.lease_released;
-            r_out.dlq := r_ack.dlq;
-            r_out.noop := r_ack.noop;
-            RETURN NEXT r_out;
+            r_result.success := r_ack.success;
+            r_result.partition_id := r_run.id;
+            r_result.lease_released := r_ack.lease_released;
+            r_result.dlq := r_ack.dlq;
+            r_result.noop := r_ack.noop;
+            RETURN NEXT r_result;
         END LOOP;
     END LOOP;
     PERFORM queen._touch_partition_groups(p_partition_ids, p_groups);
