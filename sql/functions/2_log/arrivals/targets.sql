@@ -72,7 +72,7 @@ END $$;
  * With p_since, a partition that has a message from that time on counts as taken while the pool can grow. Of the others it takes the
  * one that was written last, so that the jobs of a single producer stay together.
  *
- * Locks:     that partition FOR NO KEY UPDATE SKIP LOCKED, or as _try_create_partitions.
+ * Locks:     that partition FOR NO KEY UPDATE SKIP LOCKED, or a new one, for which it waits at most 1 ms.
  */
 CREATE OR REPLACE FUNCTION queen._lock_free_partition(p_queue_id uuid, p_base integer, p_since timestamptz, OUT id uuid, OUT tid tid)
 LANGUAGE plpgsql VOLATILE AS $$

@@ -1,8 +1,8 @@
 /*
  * Creates the missing queues and partitions of a push.
  *
- * Locks:     new queues in name order, then as _create_partitions; waits for concurrent inserts.
- * Raises:    QN400 for an invalid name; as _check_new_partition.
+ * Locks:     new queues in name order, then new partitions in (queue, name) order; waits for concurrent inserts.
+ * Raises:    QN400 for an invalid name; 40001 if a queue is deleted or becomes numbered meanwhile.
  */
 CREATE OR REPLACE FUNCTION queen._provision(
     p_queues text[],

@@ -8,7 +8,7 @@
  * taking one if necessary. A setting of the transaction remembers it; a rollback to a savepoint undoes the setting
  * together with the lock. If no partition can be taken, the nonce chooses one for the caller to wait for.
  *
- * Locks:     that partition FOR NO KEY UPDATE SKIP LOCKED, or as _try_take_pooled. No push waits for a pooled partition
+ * Locks:     that partition FOR NO KEY UPDATE SKIP LOCKED, or a new one. No push waits for a pooled partition
  *            while another is free, so this lock may be taken out of order.
  */
 CREATE OR REPLACE FUNCTION queen._lock_pooled(r_queue queen._spread_queue, p_nonce bigint, p_base integer)

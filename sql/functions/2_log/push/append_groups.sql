@@ -9,7 +9,7 @@
  * a search can resume only between partitions with different timestamps.
  *
  * Locks:     the caller must have locked the partition rows in an earlier statement. Then the rows of own_ids in job_ids.
- * Bounds:    one or two index lookups per group, and as _find_stored and _write_segments.
+ * Bounds:    one or two index lookups per group, and two for each id that is not above the highest of its partition.
  * Raises:    23505 above READ COMMITTED if another transaction took the offsets.
  */
 CREATE OR REPLACE FUNCTION queen._append_groups(

@@ -41,7 +41,7 @@ DECLARE
     r_partition queen.log_partitions;
     v_tail bigint; -- the base offset of the last segment, if the partition's row is behind it
     v_highest_id text COLLATE "C";
-    -- The message. The first three are those of the last segment at first.
+    -- The message. The first three begin with the values of the last segment.
     v_offset bigint;
     v_created_at timestamptz;
     v_cum_bytes bigint;

@@ -35,26 +35,26 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._confirm_matches(p_matches queen._hash_match[], p_ids text[]) RETURNS bigint[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r record;
+    r_match record;
     v_stored bigint[];
     v_ids text[];
     v_offsets bigint[];
     v_id_base uuid;
 BEGIN
     -- A loop by segment decompresses the ids of each only once.
-    FOR r IN
+    FOR r_match IN
         SELECT m.*, row_number() OVER (PARTITION BY m.partition_id, m.base_offset) = 1 AS first_of_segment
         FROM unnest(p_matches) m
     LOOP
-        IF r.first_of_segment THEN
+        IF r_match.first_of_segment THEN
             SELECT s.transaction_ids, s.offsets, s.id_base INTO v_ids, v_offsets, v_id_base FROM queen.log_segments s
-            WHERE s.partition_id = r.partition_id AND s.base_offset = r.base_offset;
+            WHERE s.partition_id = r_match.partition_id AND s.base_offset = r_match.base_offset;
         END IF;
-        CONTINUE WHEN queen._stored_id(v_ids, v_offsets, v_id_base, r.base_offset, r.k) <> p_ids[r.item] COLLATE "C";
+        CONTINUE WHEN queen._stored_id(v_ids, v_offsets, v_id_base, r_match.base_offset, r_match.k) <> p_ids[r_match.item] COLLATE "C";
         IF v_stored IS NULL THEN
             v_stored := array_fill(NULL::bigint, ARRAY[cardinality(p_ids)]);
         END IF;
-        v_stored[r.item] := least(v_stored[r.item], r.base_offset + r.k);
+        v_stored[r_match.item] := least(v_stored[r_match.item], r_match.base_offset + r_match.k);
     END LOOP;
     RETURN v_stored;
 END $$;

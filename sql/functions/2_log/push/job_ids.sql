@@ -194,7 +194,7 @@ END $$;
  *
  * Each id is claimed with the place that its job gets if the push has no duplicate, so that a row is usually written once.
  *
- * Locks:     the caller holds the partition rows. Then as _claim_ids.
+ * Locks:     the caller holds the partition rows. Then the rows of the ids in job_ids, in order.
  */
 CREATE OR REPLACE FUNCTION queen._write_with_ids(
     p_groups queen._placed_group[],

@@ -74,7 +74,7 @@ DECLARE
     r_task record;
     v_ends integer[];
     v_headers jsonb;
-    g integer;
+    v_grp integer;
 BEGIN
     FOR r_task IN
         SELECT d.queue, d.definition #> '{jobs,parameters}' AS parameters FROM queen.queue_definitions d
@@ -85,8 +85,8 @@ BEGIN
                 p_headers => p_headers);
             v_ends := queen._running_sums(p_counts);
         END IF;
-        FOREACH g IN ARRAY array_positions(p_queues, r_task.queue) LOOP
-            FOR i IN v_ends[g] - p_counts[g] + 1..v_ends[g] LOOP
+        FOREACH v_grp IN ARRAY array_positions(p_queues, r_task.queue) LOOP
+            FOR i IN v_ends[v_grp] - p_counts[v_grp] + 1..v_ends[v_grp] LOOP
                 CONTINUE WHEN p_own_options[i] IS NOT TRUE;
                 v_headers := queen._check_own_call(r_task.parameters, p_payloads[i], p_headers[i]::jsonb, p_may_refuse);
                 CONTINUE WHEN v_headers IS NULL;

@@ -34,7 +34,7 @@ END $$;
  * Returns a job's payload and options in the stored form of its call. p_rules has parameters, and can also have accepted if it
  * is too late to refuse the job, or own as from _own_rules. Invalid options are left to _parse_job.
  *
- * Raises:    QN400 for an ambiguous payload; as _check_own_call and _arguments_key.
+ * Raises:    QN400 for an ambiguous payload; QN413 for one that is too large to be compared with others.
  */
 CREATE OR REPLACE FUNCTION queen._apply_parameters(p_rules jsonb, INOUT payload text, INOUT options jsonb)
 LANGUAGE plpgsql VOLATILE AS $$

@@ -59,7 +59,7 @@ END $$;
  * Does the rest of _push_or_defer_jobs after a push has failed. Above READ COMMITTED it takes every key for busy, because
  * a lock would not tell. If timers are not available, it only repeats the push, which then waits as long as any other.
  *
- * Locks:     the free keys without waiting, new timers, then as _push_jobs.
+ * Locks:     the free keys without waiting, new timers, then the partitions in id order.
  */
 CREATE OR REPLACE FUNCTION queen._defer_busy_keys(p_tenant_id uuid, p_queue text, p_jobs queen._new_job[])
 RETURNS SETOF queen.enqueued_job

@@ -5,7 +5,7 @@
  * Bounds:    the queue's timers and arrivals, and as _states for each partition, except those in current ranges in
  *            which the group has completed everything. Pending and completed messages are not read. With
  *            p_max_partitions, as _sample_partitions, and as many partitions with dead letters or outcomes.
- * Raises:    QN400 for an invalid argument; QN404 for an unknown queue; QN403 as _tenant.
+ * Raises:    QN400 for an invalid argument; QN404 for an unknown queue; QN403 for another tenant.
  */
 CREATE OR REPLACE FUNCTION queen.count_jobs_v1(
     p_queue text,

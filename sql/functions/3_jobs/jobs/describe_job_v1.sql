@@ -10,41 +10,44 @@ LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
-    j queen.job_row_v2 := queen._job_status(v_tenant, p_reference, p_group);
-    q queen.queues := (SELECT x FROM queen.queues x WHERE x.id = (SELECT n.id FROM queen._named_queue(v_tenant, j.queue) n));
-    r_place queen._job_place := CASE WHEN j.partition_id IS NULL AND j.state <> 'unknown'
+    r_job queen.job_row_v2 := queen._job_status(v_tenant, p_reference, p_group);
+    r_queue queen.queues := (SELECT x FROM queen.queues x WHERE x.id = (SELECT n.id FROM queen._named_queue(v_tenant, r_job.queue) n));
+    r_place queen._job_place := CASE WHEN r_job.partition_id IS NULL AND r_job.state <> 'unknown'
         THEN queen._find_job(v_tenant, queen._parse_reference(p_reference)) END;
-    t queen.log_timers := CASE WHEN j.state = 'scheduled' THEN r_place.timer END;
-    a queen.arrivals := r_place.arrival;
-    d queen.log_dlq := (SELECT x FROM queen.log_dlq x WHERE x.id = j.dead_letter_id);
-    v_runs boolean := j.state IN ('running', 'canceling');
-    c queen.log_consumers := CASE WHEN v_runs OR j.state = 'retrying'
-        THEN queen._job_delivery(j.partition_id, j.consumer_group, j."offset") END;
-    r_journal queen.job_journal := CASE WHEN j.state <> 'unknown' THEN queen._signal_place(v_tenant, j) END;
+    r_timer queen.log_timers := CASE WHEN r_job.state = 'scheduled' THEN r_place.timer END;
+    r_arrival queen.arrivals := r_place.arrival;
+    r_letter queen.log_dlq := (SELECT x FROM queen.log_dlq x WHERE x.id = r_job.dead_letter_id);
+    v_runs boolean := r_job.state IN ('running', 'canceling');
+    r_cursor queen.log_consumers := CASE WHEN v_runs OR r_job.state = 'retrying'
+        THEN queen._job_delivery(r_job.partition_id, r_job.consumer_group, r_job."offset") END;
+    r_journal queen.job_journal := CASE WHEN r_job.state <> 'unknown' THEN queen._signal_place(v_tenant, r_job) END;
     r_message record;
 BEGIN
-    SELECT s.created_at, s.payloads[queen._frame_position(s, j."offset")] AS payload,
-        s.headers[queen._frame_position(s, j."offset")] AS headers
+    SELECT s.created_at, s.payloads[queen._frame_position(s, r_job."offset")] AS payload,
+        s.headers[queen._frame_position(s, r_job."offset")] AS headers
     INTO r_message
-    FROM queen._segment_at(j.partition_id, j."offset") s WHERE s.frames > 0 AND s.end_offset >= j."offset";
-    q := queen._group_policy(q, j.consumer_group);
+    FROM queen._segment_at(r_job.partition_id, r_job."offset") s WHERE s.frames > 0 AND s.end_offset >= r_job."offset";
+    r_queue := queen._group_policy(r_queue, r_job.consumer_group);
     RETURN json_strip_nulls(json_build_object(
-        'task', coalesce(CASE WHEN q.records_completions THEN queen._django_task(coalesce(r_message.payload, t.payload, a.payload, d.payload)) END,
-            j.queue),
-        'createdAt', queen._utc_ms(coalesce(r_message.created_at, t.updated_at, a.enqueued_at)),
-        'postponed', j.state = 'retrying' AND queen._is_postponed(j.run_at, c.lease_acquired_at, c.last_error_at, statement_timestamp()),
-        'failedAt', queen._utc_ms(CASE WHEN j.last_error = c.last_error THEN c.last_error_at END),
-        'stack', coalesce(d.stack, CASE WHEN j.last_error <> 'the lease expired' THEN c.last_stack END),
+        'task', coalesce(CASE WHEN r_queue.records_completions
+            THEN queen._django_task(coalesce(r_message.payload, r_timer.payload, r_arrival.payload, r_letter.payload)) END,
+            r_job.queue),
+        'createdAt', queen._utc_ms(coalesce(r_message.created_at, r_timer.updated_at, r_arrival.enqueued_at)),
+        'postponed', r_job.state = 'retrying'
+            AND queen._is_postponed(r_job.run_at, r_cursor.lease_acquired_at, r_cursor.last_error_at, statement_timestamp()),
+        'failedAt', queen._utc_ms(CASE WHEN r_job.last_error = r_cursor.last_error THEN r_cursor.last_error_at END),
+        'stack', coalesce(r_letter.stack, CASE WHEN r_job.last_error <> 'the lease expired' THEN r_cursor.last_stack END),
         'hasJournal', (
             SELECT true FROM queen.job_journal e
             WHERE e.partition_id = r_journal.partition_id AND e."offset" = r_journal."offset"
               AND (e."offset" <> -1 OR e.number = r_journal.number) AND e.kind NOT IN ('hook', 'rewind', 'mailbox_end') LIMIT 1),
-        'acceptsValues', nullif(queen._mailbox_refusal(v_tenant, j, r_journal) IS NULL, false),
+        'acceptsValues', nullif(queen._mailbox_refusal(v_tenant, r_job, r_journal) IS NULL, false),
         'recentEmittedAfter', (SELECT greatest(head.position - 500, 0)::text FROM queen._emitted_head(r_journal.partition_id, r_journal."offset") head),
-        'awaiting', queen._wait_document(queen._awaiting(j)),
-        'parent', coalesce(r_message.headers, t.headers, a.headers, d.headers)::json ->> 'regent-parent',
+        'awaiting', queen._wait_document(queen._awaiting(r_job)),
+        'parent', coalesce(r_message.headers, r_timer.headers, r_arrival.headers, r_letter.headers)::json ->> 'regent-parent',
         -- An attempt that a crash or a stop has ended does not count toward the limit.
-        'maxAttempts', greatest(j.attempts, q.retry_limit::bigint + 1 + greatest(j.attempts - c.batch_retry_count - v_runs::integer, 0))));
+        'maxAttempts', greatest(r_job.attempts,
+            r_queue.retry_limit::bigint + 1 + greatest(r_job.attempts - r_cursor.batch_retry_count - v_runs::integer, 0))));
 END $$;
 COMMENT ON FUNCTION queen.describe_job_v1(text, text, uuid) IS
 'Returns the task of a job, when it was enqueued, how many attempts it can have, whether it is postponed, the time and '

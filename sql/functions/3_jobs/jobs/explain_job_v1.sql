@@ -11,18 +11,18 @@ LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
-    j queen.job_row_v2 := queen._job_status(v_tenant, p_reference, p_group);
+    r_job queen.job_row_v2 := queen._job_status(v_tenant, p_reference, p_group);
 BEGIN
-    IF j.state = 'scheduled' THEN
+    IF r_job.state = 'scheduled' THEN
         RETURN NEXT queen._job_wait('scheduled', CASE
-            WHEN j.last_error IS NOT NULL THEN 'It is due but could not be stored, which is tried again at %s.'
-            WHEN j.run_at > clock_timestamp() - interval '10 seconds' THEN 'It is scheduled for %s.'
+            WHEN r_job.last_error IS NOT NULL THEN 'It is due but could not be stored, which is tried again at %s.'
+            WHEN r_job.run_at > clock_timestamp() - interval '10 seconds' THEN 'It is scheduled for %s.'
             WHEN queen._is_paused('maintenance_mode') THEN 'It has been due since %s, but pushes are paused on the whole server.'
-            ELSE 'It has been due since %s, but no server has fired its timer.' END, j.run_at);
-    ELSIF j.state IN ('pending', 'retrying') THEN
-        RETURN NEXT queen._why_waiting(j, queen._find_queue(j.queue, v_tenant));
-    ELSIF j.state = 'canceling' THEN
-        RETURN NEXT queen._explain_canceling(v_tenant, j);
+            ELSE 'It has been due since %s, but no server has fired its timer.' END, r_job.run_at);
+    ELSIF r_job.state IN ('pending', 'retrying') THEN
+        RETURN NEXT queen._why_waiting(r_job, queen._find_queue(r_job.queue, v_tenant));
+    ELSIF r_job.state = 'canceling' THEN
+        RETURN NEXT queen._explain_canceling(v_tenant, r_job);
     END IF;
 END $$;
 COMMENT ON FUNCTION queen.explain_job_v1(text, text, uuid) IS

@@ -1,5 +1,5 @@
 /*
- * A job whose unique key is held is usually a duplicate, and nothing is stored. In four cases it becomes a timer instead, which
+ * A job whose unique key is held is usually a duplicate, and nothing is stored. In the following cases it becomes a timer instead, which
  * is decided when it is due. Timers fire under READ COMMITTED, and only after the enqueue has committed. The timer's key_role
  * tells the case:
  *
@@ -30,14 +30,14 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_follows text := CASE WHEN queen._is_debounced(p_jobs[1].timer_key) THEN 'running' ELSE 'ending' END; -- such a job is alone
     v_outdated text[];
-    r record;
+    r_key record;
 BEGIN
     IF queen._has_one_run_per(p_tenant_id, p_queue) THEN
         v_follows := 'running';
         p_jobs := queen._keys_of_last_requests(p_jobs);
         v_outdated := queen._outdated_holders(p_tenant_id, p_queue, p_jobs, p_or_running => true, p_or_waiting => p_in_transaction);
     END IF;
-    FOR r IN
+    FOR r_key IN
         SELECT j.job, j.first, h.*
         FROM (
             SELECT x AS job, x.item, x.unique_key COLLATE "C" AS key,
@@ -49,24 +49,25 @@ BEGIN
             ON h.key COLLATE "C" = j.key -- FULL rules out a nested loop
         ORDER BY j.item
     LOOP
-        job := r.job;
+        job := r_key.job;
         same := NULL;
         holder := NULL;
-        IF r.first IS NULL AND r.reference IS NULL THEN
-            NULL;
-        ELSIF r.first IS NULL AND r.is_predecessor THEN
-            job.predecessor := r.reference;
+        IF r_key.first IS NULL AND r_key.reference IS NULL THEN
+            NULL; -- its key is free, or it has none
+        ELSIF r_key.first IS NULL AND r_key.is_predecessor THEN
+            job.predecessor := r_key.reference;
             job := CASE WHEN job.deliver_at IS NULL THEN queen._as_key_timer(job, 'follows') ELSE job END;
         ELSIF p_awaits THEN
             job := queen._as_key_timer(job, 'awaits');
-        ELSIF r.first IS NOT NULL THEN
-            same := r.first;
+        ELSIF r_key.first IS NOT NULL THEN
+            same := r_key.first;
         ELSE
-            holder := r.reference;
-            IF p_in_transaction AND r.is_own IS NOT TRUE
-               AND (r.state <> 'running' OR current_setting('transaction_isolation') <> 'read committed') THEN
-                PERFORM queen._store_repeat(p_tenant_id, p_queue, job, r.reference,
-                    CASE WHEN r.state = 'running' THEN 'repeats_running' ELSE 'repeats_waiting' END, p_sealed => false, p_producer_sub => NULL);
+            holder := r_key.reference;
+            IF p_in_transaction AND r_key.is_own IS NOT TRUE
+               AND (r_key.state <> 'running' OR current_setting('transaction_isolation') <> 'read committed') THEN
+                PERFORM queen._store_repeat(p_tenant_id, p_queue, job, r_key.reference,
+                    CASE WHEN r_key.state = 'running' THEN 'repeats_running' ELSE 'repeats_waiting' END,
+                    p_sealed => false, p_producer_sub => NULL);
             END IF;
         END IF;
         RETURN NEXT;
@@ -74,18 +75,18 @@ BEGIN
 END $$;
 
 -- Returns a job as a timer with a role, which is due at once unless the job is delayed.
-CREATE OR REPLACE FUNCTION queen._as_key_timer(r queen._new_job, p_role text) RETURNS queen._new_job
+CREATE OR REPLACE FUNCTION queen._as_key_timer(r_job queen._new_job, p_role text) RETURNS queen._new_job
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    r.key_role := p_role;
-    IF r.deliver_at IS NULL THEN
-        r.deliver_at := clock_timestamp();
-        r.headers := (coalesce(r.headers::jsonb, '{}') || '{"regent-deduplicate": "true"}')::text;
-        r.timer_key := coalesce(r.timer_key,
-            queen._timer_key_prefix(nullif(r.partition, 'Default')) || coalesce(r.id, gen_random_uuid()::text));
-        r.timer_key := CASE WHEN octet_length(r.timer_key) > 1024 THEN gen_random_uuid()::text ELSE r.timer_key END;
+    r_job.key_role := p_role;
+    IF r_job.deliver_at IS NULL THEN
+        r_job.deliver_at := clock_timestamp();
+        r_job.headers := (coalesce(r_job.headers::jsonb, '{}') || '{"regent-deduplicate": "true"}')::text;
+        r_job.timer_key := coalesce(r_job.timer_key,
+            queen._timer_key_prefix(nullif(r_job.partition, 'Default')) || coalesce(r_job.id, gen_random_uuid()::text));
+        r_job.timer_key := CASE WHEN octet_length(r_job.timer_key) > 1024 THEN gen_random_uuid()::text ELSE r_job.timer_key END;
     END IF;
-    RETURN r;
+    RETURN r_job;
 END $$;
 
 -- Returns the key of this transaction's timer for a duplicate of p_holder.
@@ -119,7 +120,7 @@ $$;
 /*
  * Decides those of the due timers that await or repeat a job. Returns the timers that may fire, or NULL.
  *
- * Locks:     the caller holds the timers. Their keys as _try_lock_key, and the next waiter of each SKIP LOCKED.
+ * Locks:     the caller holds the timers. Then their keys without waiting, and the next waiter of each SKIP LOCKED.
  * Bounds:    a few statuses for each of them, except for those that wait behind another.
  */
 CREATE OR REPLACE FUNCTION queen._settle_held_keys(p_tenant_id uuid, p_timers tid[], p_now timestamptz) RETURNS tid[]
@@ -129,7 +130,7 @@ DECLARE
     v_ready tid[];
     v_decision text;
     v_id tid;
-    t queen.log_timers;
+    r_timer queen.log_timers;
 BEGIN
     IF NOT EXISTS (SELECT FROM queen.log_timers x WHERE x.ctid = ANY (p_timers) AND x.key_role <> 'follows') THEN
         RETURN p_timers;
@@ -142,29 +143,30 @@ BEGIN
             (x.repeated_job IS NOT NULL OR x.key_role = 'awaits' AND (x.expires_at <= p_now) IS NOT TRUE) IS TRUE AS is_undecided
         FROM queen.log_timers x WHERE x.ctid = ANY (p_timers)) d;
     -- A loop, because each decision depends on the earlier ones for its key.
-    FOREACH t IN ARRAY coalesce(v_undecided, '{}') LOOP
-        v_decision := queen._key_decision(t);
+    FOREACH r_timer IN ARRAY coalesce(v_undecided, '{}') LOOP
+        v_decision := queen._key_decision(r_timer);
         IF v_decision = 'take' THEN
-            v_decision := CASE WHEN queen._try_lock_key(p_tenant_id, t.queue, t.unique_key) THEN queen._key_decision(t) ELSE 'wait' END;
+            v_decision := CASE WHEN queen._try_lock_key(p_tenant_id, r_timer.queue, r_timer.unique_key)
+                THEN queen._key_decision(r_timer) ELSE 'wait' END;
         END IF;
         IF v_decision = 'drop' THEN
-            DELETE FROM queen.log_timers x WHERE x.tenant_id = p_tenant_id AND x.queue = t.queue AND x.timer_key = t.timer_key;
+            DELETE FROM queen.log_timers x WHERE x.tenant_id = p_tenant_id AND x.queue = r_timer.queue AND x.timer_key = r_timer.timer_key;
         ELSIF v_decision = 'take' THEN
-            v_id := queen._take_key(t, p_now);
+            v_id := queen._take_key(r_timer, p_now);
             v_ready := CASE WHEN v_id IS NULL THEN v_ready ELSE array_append(v_ready, v_id) END;
         ELSE
             UPDATE queen.log_timers x
-            SET fire_at = CASE WHEN v_decision = 'queue' THEN p_now + interval '1 minute' ELSE queen._next_look(greatest(t.updated_at, (
+            SET fire_at = CASE WHEN v_decision = 'queue' THEN p_now + interval '1 minute' ELSE queen._next_look(greatest(r_timer.updated_at, (
                 SELECT k.taken_at FROM queen.unique_keys k
-                WHERE k.tenant_id = p_tenant_id AND k.queue = t.queue AND k.key = t.unique_key)), p_now) END
-            WHERE x.tenant_id = p_tenant_id AND x.queue = t.queue AND x.timer_key = t.timer_key;
+                WHERE k.tenant_id = p_tenant_id AND k.queue = r_timer.queue AND k.key = r_timer.unique_key)), p_now) END
+            WHERE x.tenant_id = p_tenant_id AND x.queue = r_timer.queue AND x.timer_key = r_timer.timer_key;
         END IF;
     END LOOP;
     RETURN v_ready;
 END $$;
 
 -- Returns what a timer that awaits or repeats a job does next: take the key, wait for it, queue behind another waiter, or drop.
-CREATE OR REPLACE FUNCTION queen._key_decision(t queen.log_timers) RETURNS text
+CREATE OR REPLACE FUNCTION queen._key_decision(r_timer queen.log_timers) RETURNS text
 LANGUAGE plpgsql STABLE
 SET enable_sort = on AS $$
 DECLARE
@@ -173,21 +175,21 @@ DECLARE
     v_state text;
     v_waiter text; -- the first, if it is due
     v_turn text; -- the decision for a duplicate that must run
-    j queen.job_row_v2;
+    r_repeated queen.job_row_v2;
 BEGIN
-    SELECT * INTO r_first FROM queen._first_waiter(t.tenant_id, t.queue, t.unique_key);
-    IF t.key_role = 'awaits' AND r_first.timer_key <> t.timer_key THEN
+    SELECT * INTO r_first FROM queen._first_waiter(r_timer.tenant_id, r_timer.queue, r_timer.unique_key);
+    IF r_timer.key_role = 'awaits' AND r_first.timer_key <> r_timer.timer_key THEN
         RETURN 'queue';
     END IF;
-    SELECT h.reference, h.state INTO v_holder, v_state FROM queen.unique_keys k, queen._key_holder(k, p_skips_job => false,
-        p_skips_predecessor => false) h
-    WHERE k.tenant_id = t.tenant_id AND k.queue = t.queue AND k.key = t.unique_key;
-    IF t.key_role = 'awaits' THEN
+    SELECT h.reference, h.state INTO v_holder, v_state
+    FROM queen.unique_keys k, queen._key_holder(k, p_skips_job => false, p_skips_predecessor => false) h
+    WHERE k.tenant_id = r_timer.tenant_id AND k.queue = r_timer.queue AND k.key = r_timer.unique_key;
+    IF r_timer.key_role = 'awaits' THEN
         RETURN CASE WHEN v_holder IS NULL THEN 'take' ELSE 'wait' END;
-    ELSIF t.key_role = 'repeats_child' THEN
-        j := queen._job_status(t.tenant_id, t.repeated_job, p_group => NULL);
-        IF j.state NOT IN ('canceling', 'canceled', 'unknown') THEN
-            RETURN CASE WHEN queen._is_holding(j.state) THEN 'wait' ELSE 'drop' END;
+    ELSIF r_timer.key_role = 'repeats_child' THEN
+        r_repeated := queen._job_status(r_timer.tenant_id, r_timer.repeated_job, p_group => NULL);
+        IF r_repeated.state NOT IN ('canceling', 'canceled', 'unknown') THEN
+            RETURN CASE WHEN queen._is_holding(r_repeated.state) THEN 'wait' ELSE 'drop' END;
         END IF;
     END IF;
     IF r_first.deliver_at <= clock_timestamp() THEN
@@ -195,32 +197,34 @@ BEGIN
             p_deliver_at => r_first.deliver_at);
     END IF;
     v_turn := CASE WHEN v_waiter IS NULL THEN 'take' ELSE 'wait' END;
-    IF v_waiter IS NOT NULL AND queen._can_rely_on(t, v_waiter) THEN
+    IF v_waiter IS NOT NULL AND queen._can_rely_on(r_timer, v_waiter) THEN
         RETURN 'drop';
-    ELSIF v_holder IS NOT NULL AND NOT queen._is_ending(t.tenant_id, v_holder, v_state)
-        AND NOT queen._has_worker(t.tenant_id, v_holder) THEN
-        RETURN CASE WHEN queen._may_be_starting(t.tenant_id, v_holder) OR NOT queen._can_rely_on(t, v_holder) THEN 'wait' ELSE 'drop' END;
-    ELSIF t.key_role = 'repeats_child' THEN
+    ELSIF v_holder IS NOT NULL AND NOT queen._is_ending(r_timer.tenant_id, v_holder, v_state)
+        AND NOT queen._has_worker(r_timer.tenant_id, v_holder) THEN
+        RETURN CASE WHEN queen._may_be_starting(r_timer.tenant_id, v_holder) OR NOT queen._can_rely_on(r_timer, v_holder)
+            THEN 'wait' ELSE 'drop' END;
+    ELSIF r_timer.key_role = 'repeats_child' THEN
         RETURN v_turn;
     END IF;
     -- The caller has the reference of the repeated job, so a later cancellation of that job applies to this request too. And a
     -- request during a run is dropped at every isolation level.
-    j := queen._job_status(t.tenant_id, t.repeated_job, p_group => NULL);
-    RETURN CASE WHEN t.created_at <= coalesce((
+    r_repeated := queen._job_status(r_timer.tenant_id, r_timer.repeated_job, p_group => NULL);
+    RETURN CASE WHEN r_timer.created_at <= coalesce((
             SELECT max(x.canceled_at) FROM queen.log_cancellations x
-            WHERE x.partition_id = j.partition_id AND x."offset" = j."offset" AND x.consumer_group IN ('', j.consumer_group)),
-            CASE WHEN j.state = 'canceled' AND NOT j.expired THEN j.finished_at END) THEN 'drop'
-        WHEN t.key_role = 'repeats_running' AND j.state IN ('running', 'completed', 'dead_letter')
-            AND t.created_at BETWEEN j.started_at AND coalesce(j.finished_at, 'infinity') THEN 'drop'
+            WHERE x.partition_id = r_repeated.partition_id AND x."offset" = r_repeated."offset"
+              AND x.consumer_group IN ('', r_repeated.consumer_group)),
+            CASE WHEN r_repeated.state = 'canceled' AND NOT r_repeated.expired THEN r_repeated.finished_at END) THEN 'drop'
+        WHEN r_timer.key_role = 'repeats_running' AND r_repeated.state IN ('running', 'completed', 'dead_letter')
+            AND r_timer.created_at BETWEEN r_repeated.started_at AND coalesce(r_repeated.finished_at, 'infinity') THEN 'drop'
         ELSE v_turn END;
 END $$;
 
 -- Reports whether a waiting job can do the work of a duplicate's timer. Its parent could cancel a child, unless the duplicate
 -- has repeated that one, and so has shared it.
-CREATE OR REPLACE FUNCTION queen._can_rely_on(t queen.log_timers, p_reference text) RETURNS boolean
+CREATE OR REPLACE FUNCTION queen._can_rely_on(r_timer queen.log_timers, p_reference text) RETURNS boolean
 LANGUAGE plpgsql STABLE STRICT AS $$
 BEGIN
-    RETURN CASE WHEN p_reference = t.repeated_job THEN true ELSE (queen._unshared_child(t.tenant_id, p_reference)).item IS NULL END;
+    RETURN CASE WHEN p_reference = r_timer.repeated_job THEN true ELSE (queen._unshared_child(r_timer.tenant_id, p_reference)).item IS NULL END;
 END $$;
 
 -- Reports whether an open transaction may have popped a job that seems to wait, and may be running it already. Such a transaction
@@ -228,15 +232,15 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._may_be_starting(p_tenant_id uuid, p_reference text) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    j queen.job_row_v2 := queen._job_status(p_tenant_id, p_reference, p_group => NULL);
+    r_job queen.job_row_v2 := queen._job_status(p_tenant_id, p_reference, p_group => NULL);
     v_age integer := (SELECT age(c.xmax) FROM queen.log_consumers c
-        WHERE c.partition_id = j.partition_id AND c.consumer_group = j.consumer_group);
+        WHERE c.partition_id = r_job.partition_id AND c.consumer_group = r_job.consumer_group);
     v_own bigint := pg_current_xact_id()::text;
 BEGIN
-    IF j.partition_id IS NULL OR j.run_at IS NOT NULL THEN
+    IF r_job.partition_id IS NULL OR r_job.run_at IS NOT NULL THEN
         RETURN false;
     ELSIF v_age IS NULL THEN
-        RETURN (SELECT queen._is_locked(queen._first_delivery_lock(o.queue_id)) FROM queen._owner(j.partition_id) o);
+        RETURN (SELECT queen._is_locked(queen._first_delivery_lock(o.queue_id)) FROM queen._owner(r_job.partition_id) o);
     END IF;
     RETURN CASE WHEN v_age BETWEEN 1 AND least(v_own - 3, 10000000) THEN pg_xact_status((v_own - v_age)::text::xid8) = 'in progress'
         ELSE v_age < 0 END;
@@ -270,22 +274,23 @@ BEGIN
 END $$;
 
 -- Gives a key that the caller has locked to the job of a timer, and lets the next waiter watch it. Returns the timer if it is due.
-CREATE OR REPLACE FUNCTION queen._take_key(t queen.log_timers, p_now timestamptz) RETURNS tid
+CREATE OR REPLACE FUNCTION queen._take_key(r_timer queen.log_timers, p_now timestamptz) RETURNS tid
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_id tid;
 BEGIN
-    PERFORM queen._assign_keys(t.tenant_id, t.queue, ARRAY[t.unique_key],
-        ARRAY[queen._encode_reference(t.queue, t.partition, t.transaction_id, p_offset => NULL,
-            p_deliver_at => t.deliver_at)], ARRAY[h.reference])
+    PERFORM queen._assign_keys(r_timer.tenant_id, r_timer.queue, ARRAY[r_timer.unique_key],
+        ARRAY[queen._encode_reference(r_timer.queue, r_timer.partition, r_timer.transaction_id, p_offset => NULL,
+            p_deliver_at => r_timer.deliver_at)],
+        ARRAY[h.reference])
     FROM queen.unique_keys k, queen._key_holder(k, p_skips_job => false, p_skips_predecessor => false) h
-    WHERE k.tenant_id = t.tenant_id AND k.queue = t.queue AND k.key = t.unique_key;
+    WHERE k.tenant_id = r_timer.tenant_id AND k.queue = r_timer.queue AND k.key = r_timer.unique_key;
     UPDATE queen.log_timers x
     SET key_role = NULL, unique_key = NULL, repeated_job = NULL,
-        fire_at = CASE WHEN t.key_role = 'awaits' THEN x.fire_at ELSE x.deliver_at END
-    WHERE x.tenant_id = t.tenant_id AND x.queue = t.queue AND x.timer_key = t.timer_key
+        fire_at = CASE WHEN r_timer.key_role = 'awaits' THEN x.fire_at ELSE x.deliver_at END
+    WHERE x.tenant_id = r_timer.tenant_id AND x.queue = r_timer.queue AND x.timer_key = r_timer.timer_key
     RETURNING CASE WHEN x.fire_at <= p_now THEN x.ctid END INTO v_id;
-    PERFORM queen._wake_first_waiter(t);
+    PERFORM queen._wake_first_waiter(r_timer);
     RETURN v_id;
 END $$;
 
@@ -294,13 +299,13 @@ END $$;
  *
  * Locks:     the waiter, SKIP LOCKED.
  */
-CREATE OR REPLACE FUNCTION queen._wake_first_waiter(t queen.log_timers) RETURNS void
+CREATE OR REPLACE FUNCTION queen._wake_first_waiter(r_timer queen.log_timers) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     UPDATE queen.log_timers x SET fire_at = least(x.fire_at, greatest(x.deliver_at, clock_timestamp() + interval '100 ms'))
     WHERE x.ctid = (
         SELECT y.ctid FROM queen.log_timers y
-        WHERE y.tenant_id = t.tenant_id AND y.queue = t.queue
-          AND y.timer_key = (SELECT w.timer_key FROM queen._first_waiter(t.tenant_id, t.queue, t.unique_key) w)
+        WHERE y.tenant_id = r_timer.tenant_id AND y.queue = r_timer.queue
+          AND y.timer_key = (SELECT w.timer_key FROM queen._first_waiter(r_timer.tenant_id, r_timer.queue, r_timer.unique_key) w)
         FOR UPDATE SKIP LOCKED);
 END $$;

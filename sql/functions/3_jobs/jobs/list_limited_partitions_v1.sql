@@ -4,7 +4,7 @@
  * Isolation: any; one statement.
  * Bounds:    the partitions of a queue without ranges, else as _leased_cursors, and the partitions of the cursors
  *            with a lease or without a token; the open messages of those on the page.
- * Raises:    QN400 for an invalid argument; QN404 for an unknown queue; QN403 as _tenant.
+ * Raises:    QN400 for an invalid argument; QN404 for an unknown queue; QN403 for another tenant.
  */
 CREATE OR REPLACE FUNCTION queen.list_limited_partitions_v1(
     p_queue text,

@@ -5,22 +5,22 @@
  * Returns where the job of a reference is. One without a position names the next timer with its id, or else the newest
  * message.
  *
- * Bounds:    a few index lookups, and as _locate_message.
+ * Bounds:    a few index lookups. For an old reference without an offset, also the ids of up to 10,000 segments.
  */
 CREATE OR REPLACE FUNCTION queen._find_job(p_tenant_id uuid, r_ref queen._reference) RETURNS queen._job_place
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    r queen._job_place;
+    r_place queen._job_place;
     r_sought queen._reference := r_ref;
 BEGIN
     IF r_ref."offset" IS NULL THEN
         IF queen._id_position(r_ref.transaction_id) IS NOT NULL THEN
-            r.arrival := queen._find_arrival(p_tenant_id, r_ref);
-            IF (r.arrival).id IS NOT NULL THEN
-                RETURN r;
+            r_place.arrival := queen._find_arrival(p_tenant_id, r_ref);
+            IF (r_place.arrival).id IS NOT NULL THEN
+                RETURN r_place;
             END IF;
         END IF;
-        r.timer := (
+        r_place.timer := (
             SELECT t.timer
             FROM (
                 SELECT x AS timer, x.* FROM queen.log_timers x
@@ -30,32 +30,33 @@ BEGIN
             WHERE t.tenant_id = p_tenant_id AND t.queue = r_ref.queue AND t.partition = r_ref.partition
               AND t.transaction_id = r_ref.transaction_id AND (r_ref.stored_from = ANY (queen._timer_times(t.timer))) IS NOT FALSE
             ORDER BY t.deliver_at LIMIT 1);
-        IF (r.timer).queue IS NOT NULL THEN
-            RETURN r;
+        IF (r_place.timer).queue IS NOT NULL THEN
+            RETURN r_place;
         END IF;
         -- A spool file of release 6 or earlier lacks the time of its references, so the outcomes of its jobs have a later one.
-        SELECT o.partition_id, o."offset", CASE WHEN o.state = 'canceled' THEN o.ended_at END INTO r.partition_id, r."offset", r.canceled_at
+        SELECT o.partition_id, o."offset", CASE WHEN o.state = 'canceled' THEN o.ended_at END
+        INTO r_place.partition_id, r_place."offset", r_place.canceled_at
         FROM queen.log_timer_outcomes o
         WHERE o.job_hash = queen._job_hash(p_tenant_id, r_ref.queue, r_ref.partition, r_ref.transaction_id)
           AND o.deliver_at >= r_ref.stored_from AND (o.deliver_at = r_ref.stored_from OR o.state = 'spooled')
         ORDER BY o.deliver_at LIMIT 1;
         IF FOUND OR r_ref.stored_from = 'infinity' THEN
-            RETURN r;
+            RETURN r_place;
         END IF;
         IF r_ref.stored_from IS NOT NULL AND NOT queen._may_lack_outcome(p_tenant_id, r_ref) THEN
             r_sought."offset" := -1; -- any message with the id is another job, but the timer may have become a dead letter
         END IF;
     END IF;
-    SELECT l.partition_id, l.at INTO r.partition_id, r."offset"
+    SELECT l.partition_id, l.at INTO r_place.partition_id, r_place."offset"
     FROM queen._named_queue(p_tenant_id, r_ref.queue) q
     CROSS JOIN LATERAL queen._locate_message(q.id, r_sought, queen._store_times(r_ref, q.dedup_window_seconds)) l;
     IF r_ref.stored_from >= coalesce(queen._upgraded_at(), '-infinity') AND EXISTS (
         SELECT FROM queen.log_timer_outcomes o
-        WHERE o.partition_id = r.partition_id AND o."offset" = r."offset" AND o.scheduled_at IS NOT NULL) THEN
-        r := NULL; -- the message is that of another timer
+        WHERE o.partition_id = r_place.partition_id AND o."offset" = r_place."offset" AND o.scheduled_at IS NOT NULL) THEN
+        r_place := NULL; -- the message is that of another timer
     END IF;
-    IF r.partition_id IS NULL AND r_ref."offset" IS NULL THEN
-        SELECT max(c.at) INTO r.canceled_at
+    IF r_place.partition_id IS NULL AND r_ref."offset" IS NULL THEN
+        SELECT max(c.at) INTO r_place.canceled_at
         FROM (
             SELECT o.ended_at FROM queen.log_timer_outcomes o
             WHERE o.job_hash = queen._job_hash(p_tenant_id, r_ref.queue, r_ref.partition, r_ref.transaction_id)
@@ -66,12 +67,12 @@ BEGIN
             WHERE k.tenant_id = p_tenant_id AND k.namespace = 'regent.jobs' AND k.key = 'canceled/' || encode(sha256(convert_to(
                 concat_ws(E'\x1f', r_ref.queue, r_ref.partition, r_ref.transaction_id), 'UTF8')), 'hex')
         ) c (at);
-        IF r.canceled_at IS NULL AND r_ref.stored_from IS NOT NULL THEN
+        IF r_place.canceled_at IS NULL AND r_ref.stored_from IS NOT NULL THEN
             r_ref.stored_from := 'infinity'; -- see _timer_times
             RETURN queen._find_job(p_tenant_id, r_ref);
         END IF;
     END IF;
-    RETURN r;
+    RETURN r_place;
 END $$;
 
 /*

@@ -3,7 +3,7 @@
  * that the caller has seen. Servers that start together thus agree on one secret. The list grows by one for each rotation.
  *
  * Locks:     the tenant's row of system_state.
- * Raises:    QN400 unless p_envelope is one; QN403 as _tenant.
+ * Raises:    QN400 unless p_envelope is one; QN403 for another tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_add_key_secret_v1(p_envelope text, p_known integer, p_tenant_id uuid) RETURNS void
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER

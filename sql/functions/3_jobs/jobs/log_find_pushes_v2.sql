@@ -32,7 +32,7 @@ DECLARE
         statement_timestamp() + nullif(current_setting('statement_timeout')::interval, '0') / 2);
     v_id text;
     v_reported text[] := p_reported_ids;
-    r record;
+    r_found record;
     r_pushed queen.push_row;
 BEGIN
     IF NOT (queen._is_list(p_queues) AND queen._is_list(p_partitions) AND queen._is_list(p_nonces) AND queen._is_list(p_reported_ids)) THEN
@@ -44,7 +44,7 @@ BEGIN
         PERFORM queen._raise('QN400', 'p_reported_ids requires exactly one group', 'p_reported_ids');
     END IF;
     -- The option spreadPartitions may have changed since the push, so every partition that it can name is searched.
-    FOR r IN
+    FOR r_found IN
         SELECT request.ord, request.queue, request.partition, found_push AS pushed, candidate.number,
                CASE WHEN segment.offsets IS NULL THEN segment.keys END AS keys,
                CASE WHEN segment.offsets IS NULL THEN segment.transaction_ids ELSE queen._ids_as_pushed(segment) END AS ids
@@ -64,13 +64,14 @@ BEGIN
         ) segment
         ORDER BY request.ord, candidate.number, found_push.base_offset
     LOOP
-        r_pushed := r.pushed;
-        RETURN NEXT ROW(r.ord - 1, r_pushed.id_base, r_pushed.frames, r.ids, r.keys, r.number IS NOT NULL)::queen.found_push_row_v2;
+        r_pushed := r_found.pushed;
+        RETURN NEXT ROW(r_found.ord - 1, r_pushed.id_base, r_pushed.frames, r_found.ids, r_found.keys,
+            r_found.number IS NOT NULL)::queen.found_push_row_v2;
         CONTINUE WHEN p_reference_time IS NULL;
         INSERT INTO queen.log_timer_outcomes (job_hash, deliver_at, state, partition_id, "offset")
-        SELECT queen._job_hash(v_tenant, r.queue, r.partition, coalesce(u.id, queen._frame_id(r_pushed.id_base, u.k)::text)),
+        SELECT queen._job_hash(v_tenant, r_found.queue, r_found.partition, coalesce(u.id, queen._frame_id(r_pushed.id_base, u.k)::text)),
             p_reference_time, 'fired', r_pushed.partition_id, r_pushed.base_offset + u.k
-        FROM ROWS FROM (unnest(coalesce(v_reported[: r_pushed.frames], r.ids)), generate_series(0, r_pushed.frames - 1)) u (id, k)
+        FROM ROWS FROM (unnest(coalesce(v_reported[: r_pushed.frames], r_found.ids)), generate_series(0, r_pushed.frames - 1)) u (id, k)
         ON CONFLICT DO NOTHING;
         v_reported := v_reported[r_pushed.frames + 1 :];
     END LOOP;

@@ -3,7 +3,7 @@
  * begin with regent-hmac. held has those of p_keys that a job holds.
  *
  * Bounds:    the task's own schedules, and as _holds_key for p_keys and up to 40 other keys.
- * Raises:    QN400 unless p_keys is a list; QN403 as _tenant.
+ * Raises:    QN400 unless p_keys is a list; QN403 for another tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_get_key_hashing_v1(p_queue text, p_keys text[], p_tenant_id uuid) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER

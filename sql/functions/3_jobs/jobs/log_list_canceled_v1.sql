@@ -2,7 +2,7 @@
  * Tells a consumer which of the messages that it holds have been canceled. It gives a range of offsets for each lease.
  *
  * Bounds:    one index lookup for each range, and 10,000 rows.
- * Raises:    QN400 for mismatched arrays; QN403 as _tenant.
+ * Raises:    QN400 for mismatched arrays; QN403 for another tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_list_canceled_v1(
     p_group text,

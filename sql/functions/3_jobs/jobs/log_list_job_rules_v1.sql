@@ -2,7 +2,7 @@
  * Lists the rules of a task. A server needs unique and parameters before it encrypts a payload, because it must then
  * apply them itself.
  *
- * Raises:    QN403 as _tenant.
+ * Raises:    QN403 for another tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_list_job_rules_v1(p_tenant_id uuid, p_queue text DEFAULT NULL) RETURNS SETOF queen.job_rule_row
 LANGUAGE plpgsql STABLE SECURITY DEFINER

@@ -2,7 +2,7 @@
  * Reserves an output for a handler that is about to complete its job in a transaction of the server.
  *
  * Locks:     the key-value row; waits at most 5 s.
- * Raises:    QN403 as _tenant; 55P03.
+ * Raises:    QN403 for another tenant; 55P03.
  */
 CREATE OR REPLACE FUNCTION queen.log_reserve_output_v1(
     p_partition_id uuid,

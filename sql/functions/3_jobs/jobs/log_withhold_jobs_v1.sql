@@ -9,7 +9,7 @@
  * Locks:     the cursors in partition order, then as log_ack_v2; the definitions, SKIP LOCKED. Waits up to 5 s for each.
  * Isolation: READ COMMITTED only.
  * Bounds:    the messages of one pop.
- * Raises:    QN400 unless the arrays are lists of the same length; QN403 as _tenant; 55P03.
+ * Raises:    QN400 unless the arrays are lists of the same length; QN403 for another tenant; 55P03.
  */
 CREATE OR REPLACE FUNCTION queen.log_withhold_jobs_v1(
     p_partition_ids uuid[],
@@ -28,7 +28,7 @@ DECLARE
     v_items integer[] := '{}';
     v_queues text[];
     r record;
-    c queen.log_consumers;
+    r_cursor queen.log_consumers;
 BEGIN
     PERFORM queen._require_read_committed();
     PERFORM queen._check_lengths('p_partition_ids', queen._list_length(p_partition_ids), queen._list_length(p_lease_ids),
@@ -48,9 +48,9 @@ BEGIN
     LOOP
         v_items := v_items || (r.n - 1)::integer;
         v_queues := v_queues || r.queue::text;
-        c := queen._lock_cursor(r.partition_id, p_group);
+        r_cursor := queen._lock_cursor(r.partition_id, p_group);
         IF r.previous >= 0 THEN
-            PERFORM queen._shorten_lease(c, r.queue_id, r.lease_id, r.previous);
+            PERFORM queen._shorten_lease(r_cursor, r.queue_id, r.lease_id, r.previous);
         ELSE
             -- Unlike an explicit delay, a default one returns the job's token.
             PERFORM queen.log_ack_v2(ARRAY[r.partition_id], ARRAY[p_group], ARRAY[r.lease_id], '{1}', '{""}', '{unstarted}',

@@ -64,20 +64,22 @@ CREATE OR REPLACE FUNCTION queen._has_successor(p_tenant_id uuid, r_ref queen._r
 RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    r queen._job_place := queen._find_job(p_tenant_id, r_ref);
+    r_place queen._job_place := queen._find_job(p_tenant_id, r_ref);
     v_prefix text := replace(replace(r_ref.partition, '%', '%25'), '/', '%2F');
-    v_requested_at timestamptz := coalesce((r.timer).updated_at, (queen._request_times(r.partition_id, r."offset")).requested_at);
+    v_requested_at timestamptz := coalesce((r_place.timer).updated_at,
+        (queen._request_times(r_place.partition_id, r_place."offset")).requested_at);
 BEGIN
-    IF queen._is_replaceable(r.timer) AND EXISTS (
+    IF queen._is_replaceable(r_place.timer) AND EXISTS (
         SELECT FROM queen._named_queue(p_tenant_id, r_ref.queue) q, queen._named_partition(q.id, r_ref.partition) p
         WHERE queen._later_request(p.id, v_requested_at) IS NOT NULL) THEN
         RETURN true;
     END IF;
     RETURN EXISTS (
-        SELECT FROM queen.partition_head h WHERE h.id = r.partition_id AND (h.head_offset > r."offset" OR queen._is_replaced(r, r_ref))
+        SELECT FROM queen.partition_head h
+        WHERE h.id = r_place.partition_id AND (h.head_offset > r_place."offset" OR queen._is_replaced(r_place, r_ref))
     ) OR EXISTS (
         SELECT FROM queen.log_timers t
         WHERE t.tenant_id = p_tenant_id AND t.queue = r_ref.queue AND t.timer_key >= v_prefix || '/' AND t.timer_key < v_prefix || '0'
           AND t.timer_key IS DISTINCT FROM p_replaced AND (t.updated_at > v_requested_at
-            OR (t.deliver_at <= p_until) IS TRUE AND (t.message_id <= (r.timer).message_id) IS NOT TRUE)); -- ids sort in firing order
+            OR (t.deliver_at <= p_until) IS TRUE AND (t.message_id <= (r_place.timer).message_id) IS NOT TRUE)); -- ids sort in firing order
 END $$;

@@ -3,7 +3,7 @@
  * The delay grows from half a second to five, so that a new worker among many old ones gets enough chances.
  *
  * Locks:     the open message, or else the cursor; waits at most 5 s.
- * Raises:    QN400 for an invalid argument; QN409 without the live lease; QN403 as _tenant; 55P03.
+ * Raises:    QN400 for an invalid argument; QN409 without the live lease; QN403 for another tenant; 55P03.
  */
 CREATE OR REPLACE FUNCTION queen.refuse_job_v1(
     p_partition_id uuid,

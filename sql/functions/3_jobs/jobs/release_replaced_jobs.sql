@@ -4,7 +4,7 @@
  * It passes over a timer if neither job is unique.
  *
  * Locks:     an advisory lock for each timer of a unique job, within the allowance of _count_lock, because a timer that
- *            another transaction is creating has no row to lock. Then as _reserve_keys, and the timers in key order.
+ *            another transaction is creating has no row to lock. Then their unique keys, and the timers in key order.
  */
 CREATE OR REPLACE FUNCTION queen._release_replaced_jobs(p_tenant_id uuid, p_queue text, p_jobs queen._new_job[]) RETURNS text[]
 LANGUAGE plpgsql VOLATILE AS $$

@@ -15,16 +15,16 @@ DECLARE
     v_timeout text := queen._limit_lock_wait();
     v_tenant uuid := queen._tenant(p_tenant_id);
     r_ref queen._reference := queen._parse_reference(p_reference);
-    r queen.job_row_v2;
+    r_job queen.job_row_v2;
 BEGIN
     PERFORM queen._require_read_committed();
-    FOR r IN
+    FOR r_job IN
         SELECT * FROM queen._jobs_at(queen._find_job(v_tenant, r_ref), r_ref, p_group) j
         WHERE j.state = 'retrying' AND j.run_at IS NOT NULL
         ORDER BY j.partition_id, j.consumer_group COLLATE "C"
     LOOP
-        PERFORM queen._end_backoff(r.partition_id, r.consumer_group, r."offset", r.run_at);
-        PERFORM queen._record_task_event(o.queue_id, 'changed') FROM queen._owner(r.partition_id) o;
+        PERFORM queen._end_backoff(r_job.partition_id, r_job.consumer_group, r_job."offset", r_job.run_at);
+        PERFORM queen._record_task_event(o.queue_id, 'changed') FROM queen._owner(r_job.partition_id) o;
     END LOOP;
     RETURN QUERY SELECT * FROM queen.get_job_v1(p_reference, p_group, v_tenant);
     v_timeout := set_config('lock_timeout', v_timeout, true);

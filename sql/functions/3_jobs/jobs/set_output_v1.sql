@@ -3,7 +3,7 @@
  *
  * Locks:     the key-value row, so call it before the ack in a transaction; waits at most 5 s.
  * Raises:    QN400 for an invalid argument; QN409 without the live lease or its reservation, or for plaintext on an
- *            encrypted queue; QN413 for more than 64 KiB; QN403 as _tenant; 55P03.
+ *            encrypted queue; QN413 for more than 64 KiB; QN403 for another tenant; 55P03.
  */
 CREATE OR REPLACE FUNCTION queen.set_output_v1(
     p_partition_id uuid,

@@ -109,7 +109,7 @@ END $$;
  * only inserts a missing row, so that keys which share an id do not wait for each other. Reports whether it has locked any.
  *
  * Locks:     the rows of the scope 0, in order.
- * Raises:    40001 as _claim_ids.
+ * Raises:    40001 above READ COMMITTED if another transaction has stored one of the ids since the snapshot.
  */
 CREATE OR REPLACE FUNCTION queen._claim_delayed_ids(p_tenant_id uuid, p_queue text, p_jobs queen._new_job[]) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$

@@ -8,8 +8,7 @@ SET enable_sort = on AS $$
 BEGIN
     RETURN EXISTS (
         SELECT FROM queen._message_jobs(p_partition_id, p_offset, p_id => NULL,
-            p_group => coalesce(queen._task_group(p_queue_id), '__QUEUE_MODE__'),
-            p_now => clock_timestamp()) j
+            p_group => coalesce(queen._task_group(p_queue_id), '__QUEUE_MODE__'), p_now => clock_timestamp()) j
         WHERE j.state IN ('pending', 'running', 'retrying', 'canceling'));
 END $$;
 

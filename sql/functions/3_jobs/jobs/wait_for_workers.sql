@@ -4,7 +4,7 @@
  *
  * Bounds:    the tenant's workers.
  */
-CREATE OR REPLACE FUNCTION queen._wait_for_workers(q queen.queues) RETURNS queen.job_wait_row
+CREATE OR REPLACE FUNCTION queen._wait_for_workers(r_queue queen.queues) RETURNS queen.job_wait_row
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN (
@@ -23,7 +23,7 @@ BEGIN
             (6, 'silent', 'no_worker', 'has missed its latest report, so it may have crashed or be blocked.')
         ) r (place, reason, cause, explanation)
             ON r.reason = CASE WHEN w.reported_at < now() - queen._worker_timeout() / 2 THEN 'silent' ELSE t."waitsFor" END
-        WHERE w.tenant_id = q.tenant_id AND w.reported_at > now() - queen._worker_timeout() AND t.queue = q.name
+        WHERE w.tenant_id = r_queue.tenant_id AND w.reported_at > now() - queen._worker_timeout() AND t.queue = r_queue.name
         ORDER BY r.place NULLS FIRST, w.name
         LIMIT 1);
 END $$;

@@ -1,54 +1,57 @@
 -- Returns why a pending or retrying job does not run. Of several causes, one that needs a person comes first, and then
 -- the one that is closest to the job.
-CREATE OR REPLACE FUNCTION queen._why_waiting(j queen.job_row_v2, q queen.queues) RETURNS queen.job_wait_row
+CREATE OR REPLACE FUNCTION queen._why_waiting(r_job queen.job_row_v2, r_queue queen.queues) RETURNS queen.job_wait_row
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_task_group text := (
         SELECT queen._definition_group(d.definition) FROM queen.queue_definitions d
-        WHERE d.tenant_id = q.tenant_id AND d.queue = q.name AND d.expires_at IS NULL);
-    v_group text := coalesce(j.consumer_group, v_task_group, '__QUEUE_MODE__');
-    v_popped_at timestamptz := (SELECT max(a.popped_at) FROM queen.group_activity a WHERE a.queue_id = q.id AND a.consumer_group = v_group);
+        WHERE d.tenant_id = r_queue.tenant_id AND d.queue = r_queue.name AND d.expires_at IS NULL);
+    v_group text := coalesce(r_job.consumer_group, v_task_group, '__QUEUE_MODE__');
+    v_popped_at timestamptz := (
+        SELECT max(a.popped_at) FROM queen.group_activity a WHERE a.queue_id = r_queue.id AND a.consumer_group = v_group);
     v_now timestamptz := clock_timestamp();
-    c queen.log_consumers := (SELECT x FROM queen.log_consumers x WHERE x.partition_id = j.partition_id AND x.consumer_group = v_group);
-    v_is_suspect boolean := (SELECT x.handling = 'alone' AND x.handling_to = j."offset" FROM queen._cursor_at(c, j."offset") x);
-    r_hold queen.job_wait_row := queen._wait_for_hold(j, q.id, v_group, v_now);
+    r_cursor queen.log_consumers := (
+        SELECT x FROM queen.log_consumers x WHERE x.partition_id = r_job.partition_id AND x.consumer_group = v_group);
+    v_is_suspect boolean := (SELECT x.handling = 'alone' AND x.handling_to = r_job."offset" FROM queen._cursor_at(r_cursor, r_job."offset") x);
+    r_hold queen.job_wait_row := queen._wait_for_hold(r_job, r_queue.id, v_group, v_now);
     r_ahead queen.job_row_v2;
-    r queen.job_wait_row;
+    r_wait queen.job_wait_row;
 BEGIN
     IF queen._is_paused('pop_maintenance_mode') THEN
         RETURN queen._job_wait('paused', 'Deliveries are paused on the whole server.');
-    ELSIF q.paused_at IS NOT NULL THEN
+    ELSIF r_queue.paused_at IS NOT NULL THEN
         RETURN queen._job_wait('paused', CASE WHEN v_group = v_task_group THEN 'Its task is paused.' ELSE 'Its queue is paused.' END);
-    ELSIF EXISTS (SELECT FROM queen.group_resets x WHERE x.queue_id = q.id AND x.consumer_group = v_group) THEN
+    ELSIF EXISTS (SELECT FROM queen.group_resets x WHERE x.queue_id = r_queue.id AND x.consumer_group = v_group) THEN
         RETURN queen._job_wait('paused', 'Its consumer group is paused until a seek or deletion has finished.');
-    ELSIF (SELECT x.paused_at FROM queen._controls(q.id, v_group) x) IS NOT NULL THEN
+    ELSIF (SELECT x.paused_at FROM queen._controls(r_queue.id, v_group) x) IS NOT NULL THEN
         RETURN queen._job_wait('paused',
             CASE WHEN v_group = v_task_group THEN 'Its task is paused.' ELSE 'Its consumer group is paused.' END);
-    ELSIF queen._kafka_hold_seconds(q.id, v_group) > 0 THEN
+    ELSIF queen._kafka_hold_seconds(r_queue.id, v_group) > 0 THEN
         RETURN queen._job_wait('ready', 'Its consumer group reads through Kafka, and has not committed it yet.');
-    ELSIF strpos(j.last_error, queen._withheld_error()) > 0 THEN
+    ELSIF strpos(r_job.last_error, queen._withheld_error()) > 0 THEN
         RETURN queen._job_wait('no_key', 'A worker''s server could not decrypt it. It runs when it reaches a server that has its key in '
-            'QUEEN_ENCRYPTION_KEY or REGENT_ENCRYPTION_KEYS.', j.run_at);
+            'QUEEN_ENCRYPTION_KEY or REGENT_ENCRYPTION_KEYS.', r_job.run_at);
     ELSIF r_hold.cause IS NOT NULL THEN
         RETURN r_hold;
-    ELSIF j.run_at IS NOT NULL AND v_is_suspect THEN
+    ELSIF r_job.run_at IS NOT NULL AND v_is_suspect THEN
         RETURN queen._job_wait('behind', 'It was running during several crashes, and cannot run beside another job that was. '
-            'It waits for that job or for another worker, and is tried again at %s.', j.run_at);
-    ELSIF j.run_at IS NOT NULL THEN
-        r := queen._explain_awaiting(j);
-        RETURN CASE WHEN r.cause IS NOT NULL AND (
-            SELECT queen._is_postponed(j.run_at, x.lease_acquired_at, x.last_error_at, v_now) FROM queen._cursor_at(c, j."offset") x) THEN r
-            ELSE queen._job_wait('backoff', 'It waits until %s for its next attempt.', j.run_at) END;
+            'It waits for that job or for another worker, and is tried again at %s.', r_job.run_at);
+    ELSIF r_job.run_at IS NOT NULL THEN
+        r_wait := queen._explain_awaiting(r_job);
+        RETURN CASE WHEN r_wait.cause IS NOT NULL AND (
+            SELECT queen._is_postponed(r_job.run_at, x.lease_acquired_at, x.last_error_at, v_now)
+            FROM queen._cursor_at(r_cursor, r_job."offset") x) THEN r_wait
+            ELSE queen._job_wait('backoff', 'It waits until %s for its next attempt.', r_job.run_at) END;
     END IF;
-    r_ahead := queen._job_ahead(j, q, c);
-    IF r_ahead.run_at IS NULL AND v_group = v_task_group AND NOT queen._task_has_worker(q, v_group, v_popped_at) THEN
+    r_ahead := queen._job_ahead(r_job, r_queue, r_cursor);
+    IF r_ahead.run_at IS NULL AND v_group = v_task_group AND NOT queen._task_has_worker(r_queue, v_group, v_popped_at) THEN
         RETURN queen._job_wait('no_worker', 'No worker has this task.'); -- a job that is not due needs none yet
     ELSIF r_ahead.state IN ('running', 'canceling') OR r_ahead.run_at IS NOT NULL THEN
-        RETURN queen._with_hung_jobs(queen._wait_behind(r_ahead), q, v_group, j.partition_id);
+        RETURN queen._with_hung_jobs(queen._wait_behind(r_ahead), r_queue, v_group, r_job.partition_id);
     END IF;
-    r := queen._wait_at_limit(j, q, c, v_group, v_now);
-    IF r.cause IS NOT NULL THEN
-        RETURN r;
+    r_wait := queen._wait_at_limit(r_job, r_queue, r_cursor, v_group, v_now);
+    IF r_wait.cause IS NOT NULL THEN
+        RETURN r_wait;
     ELSIF v_group IS DISTINCT FROM v_task_group AND (v_popped_at > v_now - queen._worker_timeout()) IS NOT TRUE THEN
         RETURN queen._job_wait('no_worker',
             coalesce('No consumer of its group has asked for a job since ' || queen._utc_seconds(v_popped_at) || '.',
@@ -56,13 +59,14 @@ BEGIN
     ELSIF r_ahead.state IS NOT NULL THEN
         RETURN queen._wait_behind(r_ahead);
     END IF;
-    r := queen._wait_for_workers(q);
-    IF r.cause IS NOT NULL AND v_group = v_task_group THEN
-        RETURN r;
+    r_wait := queen._wait_for_workers(r_queue);
+    IF r_wait.cause IS NOT NULL AND v_group = v_task_group THEN
+        RETURN r_wait;
     END IF;
     RETURN queen._job_wait('ready', 'It is ready and waits for a free worker' || CASE
-        WHEN starts_with(j.partition, queen._spread_prefix('low')) THEN ', which takes jobs of a higher priority first.'
-        WHEN j."offset" > c.committed + 2 THEN format(', after up to %s earlier jobs.', j."offset" - c.committed - 1) ELSE '.' END);
+        WHEN starts_with(r_job.partition, queen._spread_prefix('low')) THEN ', which takes jobs of a higher priority first.'
+        WHEN r_job."offset" > r_cursor.committed + 2
+            THEN format(', after up to %s earlier jobs.', r_job."offset" - r_cursor.committed - 1) ELSE '.' END);
 END $$;
 
 -- Plain consumers do not report themselves, so a lease or a recent pop counts too, as in
@@ -83,26 +87,27 @@ BEGIN
 END $$;
 
 -- Returns the first unfinished job before another in an ordered partition, or NULL fields.
-CREATE OR REPLACE FUNCTION queen._job_ahead(j queen.job_row_v2, q queen.queues, c queen.log_consumers) RETURNS queen.job_row_v2
+CREATE OR REPLACE FUNCTION queen._job_ahead(r_job queen.job_row_v2, r_queue queen.queues, r_cursor queen.log_consumers) RETURNS queen.job_row_v2
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    r_part queen.log_partitions := (SELECT p FROM queen.log_partitions p WHERE p.id = j.partition_id);
+    r_part queen.log_partitions := (SELECT p FROM queen.log_partitions p WHERE p.id = r_job.partition_id);
     v_at bigint;
-    r queen.job_row_v2;
+    r_ahead queen.job_row_v2;
 BEGIN
-    IF NOT q.ordered OR j."offset" <= c.committed OR queen._is_unordered(j.partition_id, j.consumer_group) THEN
-        RETURN r;
+    IF NOT r_queue.ordered OR r_job."offset" <= r_cursor.committed OR queen._is_unordered(r_job.partition_id, r_job.consumer_group) THEN
+        RETURN r_ahead;
     END IF;
-    v_at := coalesce(queen._first_open(r_part.id, c.consumer_group, c.next_due), (
-        SELECT m.at FROM queen._message_offsets(r_part.id, j.consumer_group, greatest(c.committed + 1, r_part.log_start), 1) m));
+    v_at := coalesce(queen._first_open(r_part.id, r_cursor.consumer_group, r_cursor.next_due), (
+        SELECT m.at FROM queen._message_offsets(r_part.id, r_job.consumer_group, greatest(r_cursor.committed + 1, r_part.log_start), 1) m));
     SELECT coalesce(min(lower(s.offsets)) FILTER (WHERE s.state IN ('running', 'canceling')), min(lower(s.offsets))) INTO v_at
-    FROM queen._states(r_part.id, j.consumer_group, v_at, least(v_at + 999, j."offset" - 1), clock_timestamp()) s
-    WHERE s.state IN ('running', 'canceling', 'retrying') OR s.state IN ('pending', 'queued') AND c.lease_conflated IS NOT TRUE;
-    r.transaction_id := queen._id_at(r_part.id, r_part.log_start, v_at);
-    IF r.transaction_id IS NOT NULL THEN
-        r := queen._job_status(q.tenant_id, queen.reference_v1(q.name, r_part.name, r.transaction_id, v_at), j.consumer_group);
+    FROM queen._states(r_part.id, r_job.consumer_group, v_at, least(v_at + 999, r_job."offset" - 1), clock_timestamp()) s
+    WHERE s.state IN ('running', 'canceling', 'retrying') OR s.state IN ('pending', 'queued') AND r_cursor.lease_conflated IS NOT TRUE;
+    r_ahead.transaction_id := queen._id_at(r_part.id, r_part.log_start, v_at);
+    IF r_ahead.transaction_id IS NOT NULL THEN
+        r_ahead := queen._job_status(r_queue.tenant_id,
+            queen.reference_v1(r_queue.name, r_part.name, r_ahead.transaction_id, v_at), r_job.consumer_group);
     END IF;
-    RETURN r;
+    RETURN r_ahead;
 END $$;
 
 CREATE OR REPLACE FUNCTION queen._wait_behind(r_ahead queen.job_row_v2) RETURNS queen.job_wait_row
@@ -115,35 +120,38 @@ LANGUAGE sql STABLE AS $$
 $$;
 
 -- Returns the limit or the delay of its queue that holds a job back, or NULL fields.
-CREATE OR REPLACE FUNCTION queen._wait_at_limit(j queen.job_row_v2, q queen.queues, c queen.log_consumers, p_group text, p_now timestamptz)
+CREATE OR REPLACE FUNCTION queen._wait_at_limit(r_job queen.job_row_v2, r_queue queen.queues, r_cursor queen.log_consumers,
+    p_group text, p_now timestamptz)
 RETURNS queen.job_wait_row
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    r_group queen.group_controls := (SELECT x FROM queen._controls(q.id, p_group) x);
-    r_each queen.partition_controls := (SELECT x FROM queen.partition_controls x WHERE x.queue_id = q.id AND x.consumer_group = p_group);
+    r_group queen.group_controls := (SELECT x FROM queen._controls(r_queue.id, p_group) x);
+    r_each queen.partition_controls := (SELECT x FROM queen.partition_controls x WHERE x.queue_id = r_queue.id AND x.consumer_group = p_group);
     v_tokens double precision := (
-        SELECT queen._tokens_at(r_group, b, p_now) FROM queen.group_buckets b WHERE b.queue_id = q.id AND b.consumer_group = p_group);
-    v_token_at timestamptz := queen._limited_until(q.id, j.partition_id, p_group, c.rate_tokens, c.rate_counted_at, p_leases => NULL);
+        SELECT queen._tokens_at(r_group, b, p_now) FROM queen.group_buckets b WHERE b.queue_id = r_queue.id AND b.consumer_group = p_group);
+    v_token_at timestamptz := queen._limited_until(r_queue.id, r_job.partition_id, p_group, r_cursor.rate_tokens,
+        r_cursor.rate_counted_at, p_leases => NULL);
     v_due_at timestamptz := (
-        SELECT greatest(CASE WHEN q.delayed_processing > 0 THEN s.created_at + make_interval(secs => q.delayed_processing) END,
-            queen._due_at(q.window_buffer, 0, p.id, p.log_start, c.committed))
-        FROM queen.log_partitions p, queen._segment_at(p.id, j."offset") s
-        WHERE p.id = j.partition_id AND j."offset" > coalesce(c.committed, -1) AND greatest(q.delayed_processing, q.window_buffer) > 0);
+        SELECT greatest(CASE WHEN r_queue.delayed_processing > 0 THEN s.created_at + make_interval(secs => r_queue.delayed_processing) END,
+            queen._due_at(r_queue.window_buffer, 0, p.id, p.log_start, r_cursor.committed))
+        FROM queen.log_partitions p, queen._segment_at(p.id, r_job."offset") s
+        WHERE p.id = r_job.partition_id AND r_job."offset" > coalesce(r_cursor.committed, -1)
+          AND greatest(r_queue.delayed_processing, r_queue.window_buffer) > 0);
 BEGIN
     RETURN CASE
         WHEN v_due_at > p_now
             THEN queen._job_wait('delay', 'The delayedProcessing or windowBuffer of its queue holds it back until %s.', v_due_at)
-        WHEN queen._limited_until(q.id, j.partition_id, p_group, p_tokens => NULL, p_counted_at => NULL,
-            p_leases => c.counted_leases) > p_now
+        WHEN queen._limited_until(r_queue.id, r_job.partition_id, p_group, p_tokens => NULL, p_counted_at => NULL,
+            p_leases => r_cursor.counted_leases) > p_now
             THEN queen._with_hung_jobs(queen._job_wait('limit', format(
                 'It waits at the limit of %s running at once for its key (partitionConcurrency).', r_each.concurrency)),
-                    q, p_group, j.partition_id)
+                    r_queue, p_group, r_job.partition_id)
         WHEN v_token_at > p_now THEN queen._job_wait('limit', format(
             'It waits at the limit of %s in %s s for its key (partitionRate), which allows the next job at %%s.',
             r_each.rate_messages, r_each.rate_seconds), v_token_at)
-        WHEN r_group.max_concurrency <= (SELECT count(*) FROM queen._slot_holders(q.id, p_group) l WHERE l.expires_at > p_now)
+        WHEN r_group.max_concurrency <= (SELECT count(*) FROM queen._slot_holders(r_queue.id, p_group) l WHERE l.expires_at > p_now)
             THEN queen._with_hung_jobs(queen._job_wait('limit', format(
-                'It waits at the limit of %s running at once (maxConcurrency).', r_group.max_concurrency)), q, p_group,
+                'It waits at the limit of %s running at once (maxConcurrency).', r_group.max_concurrency)), r_queue, p_group,
                     p_partition_id => NULL)
         WHEN v_tokens < 1 THEN queen._job_wait('limit', format(
             'It waits at the limit of %s in %s s (rateLimit), which allows the next job at %%s.', r_group.rate_messages,

@@ -18,7 +18,7 @@ CREATE OR REPLACE FUNCTION queen._lock_transaction(
 ) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r record;
+    r_partition record;
     v_ids uuid[];
 BEGIN
     IF cardinality(p_queues) > 0 THEN
@@ -32,20 +32,20 @@ BEGIN
         END IF;
     END IF;
     -- A loop guarantees id order under any plan; a set-based statement can deadlock.
-    FOR r IN
+    FOR r_partition IN
         SELECT u.id, bool_or(u.pushed) AS pushed
         FROM (SELECT i AS id, true AS pushed FROM unnest(v_ids) i UNION ALL SELECT i, false
             FROM unnest(p_ack_partition_ids) i) u
         GROUP BY u.id
         ORDER BY u.id
     LOOP
-        IF r.pushed THEN
-            PERFORM FROM queen.log_partitions p WHERE p.id = r.id FOR NO KEY UPDATE;
+        IF r_partition.pushed THEN
+            PERFORM FROM queen.log_partitions p WHERE p.id = r_partition.id FOR NO KEY UPDATE;
             IF NOT FOUND THEN
                 PERFORM queen._raise('40001', 'the partition was removed meanwhile; retry the call');
             END IF;
         ELSE
-            PERFORM FROM queen.log_partitions p WHERE p.id = r.id FOR KEY SHARE;
+            PERFORM FROM queen.log_partitions p WHERE p.id = r_partition.id FOR KEY SHARE;
         END IF;
     END LOOP;
 END $$;
