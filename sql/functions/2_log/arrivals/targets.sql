@@ -4,7 +4,7 @@
  * name would create the queue again if it has just been deleted. With p_keep_times, jobs without a key get a partition that
  * has no later message.
  *
- * Locks:     the partitions of keys, in id order; then as _lock_free_partition.
+ * Locks:     the partitions of keys, in id order; then free pooled partitions, without waiting.
  * Isolation: READ COMMITTED.
  */
 CREATE OR REPLACE FUNCTION queen._lock_targets(r_queue queen.queues, p_arrivals queen.arrivals[], p_wait boolean, p_keep_times boolean)
@@ -72,7 +72,7 @@ END $$;
  * With p_since, a partition that has a message from that time on counts as taken while the pool can grow. Of the others it takes the
  * one that was written last, so that the jobs of a single producer stay together.
  *
- * Locks:     that partition FOR NO KEY UPDATE SKIP LOCKED, or as _try_create_partitions.
+ * Locks:     that partition FOR NO KEY UPDATE SKIP LOCKED, or a new one, for which it waits at most 1 ms.
  */
 CREATE OR REPLACE FUNCTION queen._lock_free_partition(p_queue_id uuid, p_base integer, p_since timestamptz, OUT id uuid, OUT tid tid)
 LANGUAGE plpgsql VOLATILE AS $$
@@ -102,7 +102,7 @@ END $$;
 /*
  * Creates partitions, except those that an open transaction is creating too. It finds them by halving the list.
  *
- * Locks:     as _create_partitions; waits 1 ms for each, the shortest limit there is.
+ * Locks:     the new partitions in name order; waits 1 ms for each, the shortest limit there is.
  */
 CREATE OR REPLACE FUNCTION queen._try_create_partitions(p_queue_id uuid, p_names text[]) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$

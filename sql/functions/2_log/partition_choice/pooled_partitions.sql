@@ -8,7 +8,7 @@
  * taking one if necessary. A setting of the transaction remembers it; a rollback to a savepoint undoes the setting
  * together with the lock. If no partition can be taken, the nonce chooses one for the caller to wait for.
  *
- * Locks:     that partition FOR NO KEY UPDATE SKIP LOCKED, or as _try_take_pooled. No push waits for a pooled partition
+ * Locks:     that partition FOR NO KEY UPDATE SKIP LOCKED, or a new one. No push waits for a pooled partition
  *            while another is free, so this lock may be taken out of order.
  */
 CREATE OR REPLACE FUNCTION queen._lock_pooled(r_queue queen._spread_queue, p_nonce bigint, p_base integer)
@@ -45,7 +45,7 @@ END $$;
  * transaction holds it or is creating it. Above READ COMMITTED it also returns false if the partition has been written
  * since the snapshot was taken, because a push to it would fail with 40001.
  *
- * Locks:     as _try_lock_number. An insert would wait for a concurrent one, so each first tries an advisory lock.
+ * Locks:     the partition, SKIP LOCKED. An insert would wait for a concurrent one, so each first tries an advisory lock.
  */
 CREATE OR REPLACE FUNCTION queen._try_take_pooled(r_queue queen._spread_queue, p_number integer) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$

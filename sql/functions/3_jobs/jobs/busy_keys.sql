@@ -28,7 +28,8 @@ END $$;
  * Does what _push_jobs does, for an application's transaction and an unordered task, but stores the jobs whose keys are busy
  * as timers. Above READ COMMITTED, a key also counts as busy if it has had a job since the snapshot.
  *
- * Locks:     as _push_jobs, or if one of those is unavailable, as _defer_busy_keys.
+ * Locks:     the partitions in id order. If one is unavailable, then instead the free ones without waiting, and new timers for the
+ *            other jobs.
  */
 CREATE OR REPLACE FUNCTION queen._push_or_defer_jobs(p_tenant_id uuid, p_queue text, p_jobs queen._new_job[])
 RETURNS SETOF queen.enqueued_job
@@ -58,7 +59,7 @@ END $$;
  * Does the rest of _push_or_defer_jobs after a push has failed. Above READ COMMITTED it takes every key for busy, because
  * a lock would not tell. If timers are not available, it only repeats the push, which then waits as long as any other.
  *
- * Locks:     the free keys without waiting, new timers, then as _push_jobs.
+ * Locks:     the free keys without waiting, new timers, then the partitions in id order.
  */
 CREATE OR REPLACE FUNCTION queen._defer_busy_keys(p_tenant_id uuid, p_queue text, p_jobs queen._new_job[])
 RETURNS SETOF queen.enqueued_job

@@ -1,7 +1,8 @@
 /*
  * Stores immediate and delayed jobs of a task in the caller's transaction.
  *
- * Locks:     as ensure_job_queue_v1 and _store_jobs; waits at most 5 s for each.
+ * Locks:     the queue if no task has defined it yet; unique keys, timers in key order, partitions in id order, then the ids of jobs.
+ *            Waits at most 5 s for each.
  * Isolation: any; above READ COMMITTED, a concurrent change of a key, timer or partition causes 40001.
  * Bounds:    100,000 jobs.
  * Raises:    QN400, whose message begins with jobs[N] if it concerns one job; QN409 for an encrypted queue; QN413; 55P03.
@@ -27,8 +28,8 @@ BEGIN
         v_rules := queen._job_rules(v_tenant, p_queue);
     END IF;
     RETURN QUERY SELECT *
-        FROM queen._store_jobs(v_tenant, p_queue, queen._parse_jobs(p_payloads::text[], p_options, v_rules, 100000), p_sealed => NULL,
-            p_producer_sub => NULL);
+        FROM queen._store_jobs(v_tenant, p_queue, queen._parse_jobs(p_payloads::text[], p_options, v_rules, 100000),
+            p_in_transaction => true, p_sealed => false, p_producer_sub => NULL, p_finds_canceling => true, p_awaits_keys => false);
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
 COMMENT ON FUNCTION queen.enqueue_many_v2(text, json[], jsonb, jsonb) IS

@@ -1,8 +1,9 @@
 /*
  * Stores one job in the caller's transaction. It is enqueue_many_v2 with short paths. Most jobs become arrivals.
  *
- * Locks:     none for an arrival; otherwise as enqueue_many_v2.
- * Raises:    as enqueue_many_v2.
+ * Locks:     none for an arrival. Otherwise the queue if no task has defined it yet, the job's unique key, its timer or partition, and
+ *            its id; waits at most 5 s for each.
+ * Raises:    QN400; QN409 for an encrypted queue; QN413; 55P03.
  */
 CREATE OR REPLACE FUNCTION queen.enqueue_v2(
     p_queue text,
@@ -60,7 +61,8 @@ BEGIN
     IF v_queue_id IS NOT NULL THEN
         v_rules := CASE WHEN p_definition IS NOT NULL THEN queen._own_rules(v_tenant, p_queue, p_options, p_definition) END;
         RETURN QUERY SELECT * FROM queen._store_jobs(v_tenant, p_queue,
-            queen._parse_jobs(ARRAY[v_payload], jsonb_build_array(p_options), v_rules, 1), p_sealed => NULL, p_producer_sub => NULL);
+            queen._parse_jobs(ARRAY[v_payload], jsonb_build_array(p_options), v_rules, 1),
+            p_in_transaction => true, p_sealed => false, p_producer_sub => NULL, p_finds_canceling => true, p_awaits_keys => false);
     ELSE
         p_payload := CASE WHEN v_rules ? 'parameters' THEN v_payload::json ELSE p_payload END; -- the cast parses the text again
         RETURN QUERY SELECT * FROM queen.enqueue_many_v2(p_queue, ARRAY[p_payload], jsonb_build_array(p_options), p_definition);

@@ -32,7 +32,7 @@ DECLARE
         statement_timestamp() + nullif(current_setting('statement_timeout')::interval, '0') / 2);
     v_id text;
     v_reported text[] := p_reported_ids;
-    r record;
+    r_found record;
     r_pushed queen.push_row;
 BEGIN
     IF NOT (queen._is_list(p_queues) AND queen._is_list(p_partitions) AND queen._is_list(p_nonces) AND queen._is_list(p_reported_ids)) THEN
@@ -44,32 +44,34 @@ BEGIN
         PERFORM queen._raise('QN400', 'p_reported_ids requires exactly one group', 'p_reported_ids');
     END IF;
     -- The option spreadPartitions may have changed since the push, so every partition that it can name is searched.
-    FOR r IN
-        SELECT g.ord, g.queue, g.partition, f AS pushed, p.number, CASE WHEN s.offsets IS NULL THEN s.keys END AS keys,
-               CASE WHEN s.offsets IS NULL THEN s.transaction_ids ELSE queen._ids_as_pushed(s) END AS ids
+    FOR r_found IN
+        SELECT request.ord, request.queue, request.partition, found_push AS pushed, candidate.number,
+               CASE WHEN segment.offsets IS NULL THEN segment.keys END AS keys,
+               CASE WHEN segment.offsets IS NULL THEN segment.transaction_ids ELSE queen._ids_as_pushed(segment) END AS ids
         FROM unnest(p_queues, p_partitions, queen._partition_ids(p_queues, p_partitions, v_tenant), p_nonces)
-            WITH ORDINALITY g (queue, partition, id, nonce, ord)
+            WITH ORDINALITY request (queue, partition, id, nonce, ord)
         CROSS JOIN LATERAL (
-            SELECT g.id, NULL::integer AS number WHERE g.id IS NOT NULL
+            SELECT request.id, NULL::integer AS number WHERE request.id IS NOT NULL
             UNION ALL
             SELECT x.id, x.number
-            FROM queen._named_queue(v_tenant, g.queue) q
+            FROM queen._named_queue(v_tenant, request.queue) q
             CROSS JOIN LATERAL queen._spread_partitions(q.id) x
-            WHERE g.partition = 'Default'
-        ) p
-        CROSS JOIN LATERAL queen.log_find_push_v1(p.id, g.nonce + coalesce(p.number, 0), v_since) f
+            WHERE request.partition = 'Default'
+        ) candidate
+        CROSS JOIN LATERAL queen.log_find_push_v1(candidate.id, request.nonce + coalesce(candidate.number, 0), v_since) found_push
         CROSS JOIN LATERAL (
-            SELECT * FROM queen.log_segments x WHERE x.partition_id = p.id AND x.base_offset = f.base_offset OFFSET 0
-        ) s
-        ORDER BY g.ord, p.number, f.base_offset
+            SELECT * FROM queen.log_segments x WHERE x.partition_id = candidate.id AND x.base_offset = found_push.base_offset OFFSET 0
+        ) segment
+        ORDER BY request.ord, candidate.number, found_push.base_offset
     LOOP
-        r_pushed := r.pushed;
-        RETURN NEXT ROW(r.ord - 1, r_pushed.id_base, r_pushed.frames, r.ids, r.keys, r.number IS NOT NULL)::queen.found_push_row_v2;
+        r_pushed := r_found.pushed;
+        RETURN NEXT ROW(r_found.ord - 1, r_pushed.id_base, r_pushed.frames, r_found.ids, r_found.keys,
+            r_found.number IS NOT NULL)::queen.found_push_row_v2;
         CONTINUE WHEN p_reference_time IS NULL;
         INSERT INTO queen.log_timer_outcomes (job_hash, deliver_at, state, partition_id, "offset")
-        SELECT queen._job_hash(v_tenant, r.queue, r.partition, coalesce(u.id, queen._frame_id(r_pushed.id_base, u.k)::text)),
+        SELECT queen._job_hash(v_tenant, r_found.queue, r_found.partition, coalesce(u.id, queen._frame_id(r_pushed.id_base, u.k)::text)),
             p_reference_time, 'fired', r_pushed.partition_id, r_pushed.base_offset + u.k
-        FROM ROWS FROM (unnest(coalesce(v_reported[: r_pushed.frames], r.ids)), generate_series(0, r_pushed.frames - 1)) u (id, k)
+        FROM ROWS FROM (unnest(coalesce(v_reported[: r_pushed.frames], r_found.ids)), generate_series(0, r_pushed.frames - 1)) u (id, k)
         ON CONFLICT DO NOTHING;
         v_reported := v_reported[r_pushed.frames + 1 :];
     END LOOP;

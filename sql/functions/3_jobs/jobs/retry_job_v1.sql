@@ -3,8 +3,9 @@
  *
  * Locks:     the cursors of the groups in which it is retrying, then its open messages; waits at most 5 s for each.
  * Isolation: READ COMMITTED only.
- * Bounds:    as get_job_v1.
- * Raises:    as get_job_v1; 55P03.
+ * Bounds:    a few index lookups for each group and redrive of the job. For an old reference without an offset, also the ids of up to
+ *            10,000 segments.
+ * Raises:    QN400 for an invalid reference or group; QN403 for another tenant; 55P03.
  */
 CREATE OR REPLACE FUNCTION queen.retry_job_v1(p_reference text, p_group text DEFAULT NULL, p_tenant_id uuid DEFAULT NULL)
 RETURNS SETOF queen.job_row
@@ -14,16 +15,16 @@ DECLARE
     v_timeout text := queen._limit_lock_wait();
     v_tenant uuid := queen._tenant(p_tenant_id);
     r_ref queen._reference := queen._parse_reference(p_reference);
-    r queen.job_row_v2;
+    r_job queen.job_row_v2;
 BEGIN
     PERFORM queen._require_read_committed();
-    FOR r IN
+    FOR r_job IN
         SELECT * FROM queen._jobs_at(queen._find_job(v_tenant, r_ref), r_ref, p_group) j
         WHERE j.state = 'retrying' AND j.run_at IS NOT NULL
         ORDER BY j.partition_id, j.consumer_group COLLATE "C"
     LOOP
-        PERFORM queen._end_backoff(r.partition_id, r.consumer_group, r."offset", r.run_at);
-        PERFORM queen._record_task_event(o.queue_id, 'changed') FROM queen._owner(r.partition_id) o;
+        PERFORM queen._end_backoff(r_job.partition_id, r_job.consumer_group, r_job."offset", r_job.run_at);
+        PERFORM queen._record_task_event(o.queue_id, 'changed') FROM queen._owner(r_job.partition_id) o;
     END LOOP;
     RETURN QUERY SELECT * FROM queen.get_job_v1(p_reference, p_group, v_tenant);
     v_timeout := set_config('lock_timeout', v_timeout, true);
