@@ -3,7 +3,8 @@
  * only the newest message, so for such a group p_offset can be any pending message, and earlier ones are skipped. Any
  * open message can also be dead-lettered. A new one after the next cannot, because the cursor would pass the others.
  *
- * Locks:     as _kafka_evict; the cursor, and then the row of an open message.
+ * Locks:     the Kafka group's row, if the queue is a topic (see _kafka_evict); the cursor, and then the row of an open
+ *            message.
  * Isolation: READ COMMITTED only.
  * Bounds:    one cursor and one segment.
  * Raises:    QN400 for an invalid argument; QN404 for an unknown queue, or if the group has not read the partition;

@@ -1,7 +1,7 @@
 /*
  * Deletes one dead letter.
  *
- * Locks:     as _delete_dead_letters.
+ * Locks:     the dead letter FOR UPDATE.
  * Isolation: READ COMMITTED only.
  * Bounds:    one row.
  * Raises:    55P03 if the row stays locked for 5 s.

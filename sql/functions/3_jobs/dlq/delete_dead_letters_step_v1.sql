@@ -1,11 +1,11 @@
 /*
  * Deletes a batch of matching dead letters, oldest first.
  *
- * Locks:     as _delete_dead_letters.
+ * Locks:     the dead letters FOR UPDATE, in order of partition and id.
  * Isolation: READ COMMITTED only.
  * Bounds:    p_max_rows rows (at most 1000), plus the rows that the filters skip.
- * Raises:    as _check_error_filter;
- *            QN400 for p_max_rows below 1; 55P03 if a row stays locked for 5 s.
+ * Raises:    QN400 for p_max_rows below 1, or if p_error would have to be compared with encrypted errors; 55P03 if a row
+ *            stays locked for 5 s.
  */
 CREATE OR REPLACE FUNCTION queen.delete_dead_letters_step_v1(
     p_queue text DEFAULT NULL,

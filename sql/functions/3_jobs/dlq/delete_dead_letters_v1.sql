@@ -2,7 +2,7 @@
  * Deletes a batch of dead letters of a queue or consumer group and returns the count. Waits for a dead letter that is
  * being replayed, and counts it only if it still exists afterwards.
  *
- * Locks:     as _delete_dead_letters.
+ * Locks:     the dead letters FOR UPDATE, in order of partition and id.
  * Isolation: READ COMMITTED only.
  * Bounds:    p_max_rows rows (at most 10000).
  * Raises:    QN400 for p_max_rows below 1 or a NULL queue; 55P03 if a row stays locked for 5 s.

@@ -1,7 +1,7 @@
 /*
  * Deletes a message's dead letters for all groups and returns the count.
  *
- * Locks:     as delete_dead_letters_v1.
+ * Locks:     the dead letters FOR UPDATE, in order of partition and id.
  * Isolation: READ COMMITTED only.
  * Bounds:    the dead letters of one message.
  * Raises:    55P03 if a row stays locked for 5 s.

@@ -75,7 +75,7 @@ END $$;
 /*
  * Counts the dead letters that a redrive by filters leaves: first those of _rewind_error, and of the others the caught children.
  *
- * Bounds:    as _rewind_error for each dead letter, and as _count_caught.
+ * Bounds:    a few lookups for each dead letter, and its journal if _rewind_error reads that; 100 ancestors for each spawn.
  */
 CREATE OR REPLACE FUNCTION queen._count_left(p_ids uuid[], p_from_step text, OUT unrewound bigint, OUT caught bigint)
 LANGUAGE plpgsql STABLE AS $$

@@ -156,7 +156,7 @@ END $$;
  * Locks:     the new row's key; then as _new_partition_lock.
  * Isolation: READ COMMITTED.
  * Bounds:    one row.
- * Raises:    as _check_new_partition.
+ * Raises:    QN400 for a name that the queue does not allow; 40001 if the queue has been deleted or has changed meanwhile.
  */
 CREATE OR REPLACE FUNCTION queen._add_partition(
     p_queue_id uuid,

@@ -23,7 +23,7 @@ END $$;
  * Returns the highest _requested_offset of a task's jobs after p_after that are unfinished, or with p_or_completed
  * completed, or NULL. One that retention has deleted counts as completed unless it has left a dead letter.
  *
- * Bounds:    as _states.
+ * Bounds:    the open messages, cancellations, dead letters, redrives and outcomes of the partition after p_after.
  */
 CREATE OR REPLACE FUNCTION queen._newest_request(p_partition_id uuid, p_after bigint, p_or_completed boolean) RETURNS bigint
 LANGUAGE plpgsql STABLE AS $$

@@ -4,7 +4,8 @@
  * With one_run_per, a replay takes a key as a new job would; see 3_jobs/jobs/outdated_keys.sql. If its partition has dead letters
  * with other keys, it also takes that of an earlier redrive, because a job between the two may follow in a later step.
  *
- * Locks:     as _try_reserve_keys.
+ * Locks:     the unique keys. The caller holds partitions, which follow them in the lock order, so it gives up on a locked
+ *            key.
  * Bounds:    with one_run_per, 1,000 dead letters of each partition; more count as having other keys.
  */
 CREATE OR REPLACE FUNCTION queen._reserve_replay_keys(r_queue queen.queues, p_replays queen._replay[]) RETURNS queen._replay[]

@@ -1,10 +1,10 @@
 /*
  * Replays the newest dead letter of a message, identified by partition and transaction id.
  *
- * Locks:     as replay_dead_letter_v1.
+ * Locks:     the message's unique key, the destination partition and the dead letter; waits at most 5 s for each.
  * Isolation: READ COMMITTED only.
  * Bounds:    the dead letters of one message.
- * Raises:    as replay_dead_letter_v1.
+ * Raises:    QN503 while pushes are paused; 55P03.
  */
 CREATE OR REPLACE FUNCTION queen.retry_message_v1(
     p_partition_id uuid,

@@ -2,8 +2,7 @@
  * Returns a page of matching dead letters, newest first.
  *
  * Bounds:    p_max_rows rows, plus the rows that the filters skip.
- * Raises:    as _check_error_filter;
- *            QN400 for p_max_rows below 1.
+ * Raises:    QN400 for p_max_rows below 1, or if p_error would have to be compared with encrypted errors.
  */
 CREATE OR REPLACE FUNCTION queen.search_dead_letters_v1(
     p_queue text DEFAULT NULL,

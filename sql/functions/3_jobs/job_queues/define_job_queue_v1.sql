@@ -3,7 +3,7 @@
  *
  * Locks:     the queue row FOR NO KEY UPDATE; then as _rank_definition and _apply_definition. Waits up to 5 s for each.
  * Isolation: READ COMMITTED only.
- * Bounds:    as configure_queue_v1 and set_group_controls_v1.
+ * Bounds:    one queue with its definitions. A new limit on concurrency also reads the group's cursors.
  * Raises:    QN400 with the member as detail; QN409 if the definition needs order and the queue stays unordered, if
  *            conflation changes, or as ensure_job_queue_v1, set_group_controls_v1 and _check_plain_schedules; 55P03; 40001 if the queue is
  *            being deleted.

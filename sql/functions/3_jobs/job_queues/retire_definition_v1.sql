@@ -1,9 +1,10 @@
 /*
  * Takes a definition out of the ranking. If no other is active, the newest lapsed one returns.
  *
- * Locks:     as define_job_queue_v1.
+ * Locks:     the queue row FOR NO KEY UPDATE, its task_definitions, and then the group's limits if they change. Waits up to
+ *            5 s for each.
  * Isolation: READ COMMITTED only.
- * Bounds:    as define_job_queue_v1.
+ * Bounds:    one queue with its definitions. A new limit on concurrency also reads the group's cursors.
  * Raises:    QN404; QN409 if no other definition is left; 55P03.
  */
 CREATE OR REPLACE FUNCTION queen.retire_definition_v1(

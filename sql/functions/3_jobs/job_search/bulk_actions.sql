@@ -7,7 +7,8 @@
  *            _redrive_runs or _rerun_runs. It waits at most 5 s for each. A dry run takes only those of _move_all_arrivals.
  * Isolation: READ COMMITTED only, except in a dry run.
  * Bounds:    p_limit jobs, or 200,000 in a dry run; as _select_jobs. To rewind or cancel dead letters, at most 100 or 5,000.
- * Raises:    as _parse_action_filter and _check_cancelable; QN503 for a redrive or rerun while pushes are paused; 55P03.
+ * Raises:    QN400 for an invalid argument; QN404 for an unknown queue or group; QN409 for a rerun of a log, or a
+ *            cancellation that could mean Kafka consumers; QN503 for a redrive or rerun while pushes are paused; 55P03.
  */
 CREATE OR REPLACE FUNCTION queen._run_bulk_action(
     p_action text,
@@ -83,7 +84,8 @@ END $$;
 /*
  * Validates the arguments of a step, and returns its filter without arrived_before.
  *
- * Raises:    as _parse_job_filter; QN400 for a filter that selects every job by mistake; QN409 for a rerun of a log.
+ * Raises:    QN400 for an invalid argument, or a filter that selects every job by mistake; QN404 for an unknown queue; QN409
+ *            for a rerun of a log.
  */
 CREATE OR REPLACE FUNCTION queen._parse_action_filter(p_action text, p_filter jsonb, p_dry_run boolean, p_limit integer, p_tenant_id uuid)
 RETURNS queen._job_filter

@@ -22,7 +22,7 @@ $$;
  * Returns one row with an offset up to p_high, above which no job of a group matches the filter's states, payload, error and from.
  * It is NULL if no job does, or p_high is. cost is the part of the budget that this has used.
  *
- * Bounds:    as _last_payload_candidate, and 1,000 outcomes.
+ * Bounds:    1,000 outcomes, and 32 segments or 32 KiB of payloads.
  */
 CREATE OR REPLACE FUNCTION queen._last_candidate(f queen._job_filter, h queen.partition_head, c queen.log_consumers,
     p_group text, p_high bigint)

@@ -2,7 +2,7 @@
  * Returns sentences that tell why a filter may have missed jobs. A filter is never interpreted more freely than it is
  * written, because the same one selects the jobs to cancel.
  *
- * Bounds:    as _encrypted_queue and _example_payload.
+ * Bounds:    one segment, and the tenant's queues if the filter names none.
  */
 CREATE OR REPLACE FUNCTION queen._filter_notes(f queen._job_filter, p_found boolean) RETURNS text[]
 LANGUAGE plpgsql STABLE AS $$

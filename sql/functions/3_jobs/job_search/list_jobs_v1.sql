@@ -2,7 +2,7 @@
  * Returns a page of the jobs that count_jobs_v1 counts in a state, except scheduled, for which there is list_timers_v1.
  *
  * Isolation: any; all reads use one snapshot.
- * Bounds:    as search_jobs_v1.
+ * Bounds:    p_limit jobs, among at most 50,000 offsets or 17,000 partitions.
  * Raises:    QN400 for an invalid argument; QN404 for an unknown queue; QN403 as _tenant.
  */
 CREATE OR REPLACE FUNCTION queen.list_jobs_v1(

@@ -3,9 +3,9 @@
  * ones by what they stand for until the first is a job; see newest_marks.sql.
  *
  * Isolation: any; all reads use one snapshot.
- * Bounds:    as _first_marks, then p_limit jobs and the budget of search_jobs_v1. A later page also passes the partitions
- *            that were written after its first job, and may spend twice as much again.
- * Raises:    as search_jobs_v1.
+ * Bounds:    a few lookups for each queue and group, then p_limit jobs and the budget of search_jobs_v1. A later page also
+ *            passes the partitions that were written after its first job, and may spend twice as much again.
+ * Raises:    QN400 for an invalid filter, limit or cursor; QN404 for an unknown queue; QN403 for another tenant.
  */
 CREATE OR REPLACE FUNCTION queen.list_newest_jobs_v1(
     p_filter jsonb DEFAULT '{}',

@@ -4,8 +4,8 @@
  *
  * Locks:     those of one step at a time.
  * Isolation: READ COMMITTED, outside of a transaction block; any for a dry run.
- * Bounds:    as _run_bulk_action for each transaction.
- * Raises:    as _run_bulk_action; 2D000 inside a transaction block.
+ * Bounds:    1,000 jobs for each transaction, or 200,000 for each step of a dry run.
+ * Raises:    2D000 inside a transaction block; the errors of a step, which _run_bulk_action lists.
  */
 CREATE OR REPLACE PROCEDURE queen.log_change_jobs_v1(
     p_action text,

@@ -3,7 +3,7 @@
  *
  * Isolation: any; all reads use one snapshot.
  * Bounds:    ten times the budget of search_jobs_v1, and as count_jobs_v1 with 10,000 partitions.
- * Raises:    as search_jobs_v1.
+ * Raises:    QN400 for an invalid filter or cursor; QN404 for an unknown queue; QN403 for another tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_count_matching_jobs_v1(p_filter jsonb, p_after text DEFAULT NULL, p_tenant_id uuid DEFAULT NULL)
 RETURNS json

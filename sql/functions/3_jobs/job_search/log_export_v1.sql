@@ -5,7 +5,7 @@
  *
  * Isolation: any; all reads use one snapshot.
  * Bounds:    500 records and about 10 MB of payloads, or one larger segment; otherwise as the search of each kind.
- * Raises:    as search_messages_v1, search_dead_letters_v1 or search_jobs_v1.
+ * Raises:    QN400 for an invalid kind, filter or cursor; QN404 for an unknown queue; QN403 for another tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_export_v1(
     p_kind text, p_filter jsonb DEFAULT '{}', p_after text DEFAULT NULL, p_tenant_id uuid DEFAULT NULL

@@ -3,8 +3,10 @@
  * newest and end the search. Otherwise it goes on through all partitions.
  *
  * Isolation: any; all reads use one snapshot.
- * Bounds:    as _search_partitions, and for a generated id first as locate_jobs_v1.
- * Raises:    as search_jobs_v1.
+ * Bounds:    200,000 offsets or 20,000 partitions. For a generated id, the first page also has the five seconds of
+ *            locate_jobs_v1.
+ * Raises:    QN400 for an invalid filter or cursor, or a plaintext key of an encrypted task; QN404 for an unknown queue;
+ *            QN403 for another tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_find_jobs_v1(
     p_filter jsonb, p_id text, p_keys text[] DEFAULT NULL, p_after text DEFAULT NULL, p_tenant_id uuid DEFAULT NULL

@@ -2,8 +2,9 @@
  * Returns a page of list_newest_jobs_v1 for a strict filter, with whole payloads, progress and outputs.
  *
  * Isolation: any; all reads use one snapshot.
- * Bounds:    as list_newest_jobs_v1, but 200 jobs, whose progress and outputs then have at most 25 MiB.
- * Raises:    as list_newest_jobs_v1.
+ * Bounds:    200 jobs, whose progress and outputs then have at most 25 MiB; the search has the budget of
+ *            list_newest_jobs_v1.
+ * Raises:    QN400 for an invalid filter, limit or cursor; QN404 for an unknown queue; QN403 for another tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_query_jobs_v1(
     p_filter jsonb, p_limit integer DEFAULT 100, p_after text DEFAULT NULL, p_tenant_id uuid DEFAULT NULL

@@ -2,7 +2,7 @@
  * Enqueues a new job for each completed job of runs, in the order of each partition. It has the same payload, key, unique key,
  * priority and headers, and the task's rules supply the rest. An encrypted payload and a hashed key are copied as they are stored.
  *
- * Locks:     as _store_jobs.
+ * Locks:     the unique keys of the new jobs, their timers, and then their partitions; see _store_jobs.
  * Raises:    55P03 if a key of one_run_per has got a newer job meanwhile.
  */
 CREATE OR REPLACE FUNCTION queen._rerun_runs(f queen._job_filter, p_runs queen._job_run[]) RETURNS queen._job_changes

@@ -3,7 +3,7 @@
  *
  * Isolation: any; all reads use one snapshot.
  * Bounds:    p_limit jobs, and as _select_jobs: at most 50,000 offsets, 17,000 partitions or 25 MB of payloads.
- * Raises:    as _parse_job_filter; QN400 for an invalid limit or cursor; QN403 as _tenant.
+ * Raises:    QN400 for an invalid filter, limit or cursor; QN404 for an unknown queue; QN403 for another tenant.
  */
 CREATE OR REPLACE FUNCTION queen.search_jobs_v1(
     p_filter jsonb DEFAULT '{}',

@@ -2,7 +2,7 @@
  * _select_in_queue for a list of the running jobs of a queue with ranges. Few of its partitions have a lease, and
  * filtering the cursors for them takes a hundredth of the time of a walk through all partitions.
  *
- * Bounds:    as _running_partitions, and as _select_in_queue for their partitions.
+ * Bounds:    the cursors and open messages in the queue's ranges, and then f.max_jobs jobs and f.budget.
  */
 CREATE OR REPLACE FUNCTION queen._select_running(f queen._job_filter, r_from queen._job_run) RETURNS SETOF queen._job_run
 LANGUAGE plpgsql STABLE AS $$

@@ -3,7 +3,8 @@
  * the first in the direction of p_step, and next_offset is that of the following job. With p_late, it returns only the jobs
  * whose timers matched when the action began, and calls them scheduled.
  *
- * Bounds:    as _states, and with a filter a few index lookups or one payload for each offset.
+ * Bounds:    the open messages, cancellations, dead letters, redrives and outcomes in the window; with a filter, a few index
+ *            lookups or one payload for each offset.
  */
 CREATE OR REPLACE FUNCTION queen._window_jobs(
     f queen._job_filter,

@@ -42,7 +42,8 @@ END $$;
  * Chooses the next offsets to examine from p_left, upward if p_step is 1 and downward if it is -1. It also
  * returns the offsets that follow them, and the cost of both finding and examining them. low is NULL if there are none.
  *
- * Bounds:    as _first_candidate. A window has at most 1000 offsets, and if payloads are read, about 4 MiB beyond its first segment.
+ * Bounds:    a few lookups or 20,000 open messages. A window has at most 1000 offsets, and if payloads are read, about 4 MiB
+ *            beyond its first segment.
  */
 CREATE OR REPLACE FUNCTION queen._next_window(
     f queen._job_filter,

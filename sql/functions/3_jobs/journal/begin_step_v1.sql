@@ -4,7 +4,7 @@
  * It reads nothing of the journal, because under SERIALIZABLE that would conflict with every step that ends meanwhile. The
  * entry therefore has no position yet.
  *
- * Locks:     as _leased_job, then the entry; waits at most 5 s for each.
+ * Locks:     _journal_lock in shared mode (see _leased_job), then the entry; waits at most 5 s for each.
  * Isolation: any; above READ COMMITTED, a step that another run has recorded can cause 40001.
  * Raises:    QN400 for an invalid name; as _leased_job and _refuse_recorded; 55P03.
  */

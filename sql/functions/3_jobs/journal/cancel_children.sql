@@ -6,7 +6,8 @@
  * Most children are messages that have not started. It cancels those in bulk, and records their end at once. Any other gets a
  * check of its own, which also follows a timer or a redrive, and passes the cancellation on through a dead letter.
  *
- * Locks:     as _cancel_runs and _end_canceled_children, then the children.
+ * Locks:     _cancellation_lock in shared mode, and the cursors and open messages of the children's jobs (see _cancel_runs);
+ *            then the children, with their checks and counts.
  * Bounds:    1,000 children of one spawn.
  */
 CREATE OR REPLACE FUNCTION queen._cancel_children(k queen.job_checks) RETURNS boolean
@@ -58,7 +59,7 @@ END $$;
  * Cancels one child for its check. That check has deleted the requests by which _is_under_hook finds the parent, so one is there
  * for the time of the cancellation.
  *
- * Locks:     as cancel_job_v2.
+ * Locks:     the arrival, timer, delivery or dead letter of the child's job; see cancel_job_v2.
  */
 CREATE OR REPLACE FUNCTION queen._cancel_child(p_tenant_id uuid, c queen.job_children) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
@@ -96,7 +97,7 @@ END $$;
 /*
  * Does what _check_child would do for those watched children of one spawn whose messages are canceled.
  *
- * Locks:     as _copy_result; their checks.
+ * Locks:     the children, their checks and the counts of their spawn.
  */
 CREATE OR REPLACE FUNCTION queen._end_canceled_children(p_runs queen._job_run[], p_watches queen.job_checks[]) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$

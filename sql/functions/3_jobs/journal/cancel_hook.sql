@@ -18,7 +18,7 @@
  * empty for all groups. It must run before the trigger of the caller's own rows, which SET CONSTRAINTS can make immediate.
  *
  * Locks:     the cancellations.
- * Bounds:    as _ever_delivered, and as _is_under_hook for each of those offsets that is a child.
+ * Bounds:    the open messages, redrives and entries of journals in the range, and 1,000 ancestors of each child.
  */
 CREATE OR REPLACE FUNCTION queen._request_cancel_hooks(p_queue_id uuid, p_partition_id uuid, p_group text, p_offsets int8multirange,
     p_at timestamptz) RETURNS int8multirange
@@ -115,7 +115,8 @@ END $$;
 /*
  * Runs the next phase of a cancellation, and returns the next request, or NULL fields.
  *
- * Locks:     as _close_canceled_job, _cancel_children, _follow_hook, _force_descendants or _end_deferral.
+ * Locks:     depending on the phase, the cursor and open message of the job, of its children or of its hook's job; then the
+ *            cancellation.
  * Isolation: READ COMMITTED.
  */
 CREATE OR REPLACE FUNCTION queen._check_cancellation(k queen.job_checks) RETURNS queen.job_checks
@@ -158,7 +159,7 @@ END $$;
 /*
  * Closes the journal of a canceled job unless the job has a live lease, and reports whether the next check can follow at once.
  *
- * Locks:     as _lock_delivery, so that no ack or renewal of the lease is still to commit; then as _settle_canceled.
+ * Locks:     the cursor and the open message, so that no ack or renewal of the lease is still to commit.
  */
 CREATE OR REPLACE FUNCTION queen._close_canceled_job(k queen.job_checks, j queen.job_row_v2) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
@@ -186,7 +187,7 @@ END $$;
 /*
  * Enqueues the job of the hook if that has not happened, and returns the request that waits for it, or NULL fields.
  *
- * Locks:     as _enqueue_cancel_hook and _end_deferral.
+ * Locks:     the hook's entry; if the cancellation ends, the job's cursor and open message, and the cancellation.
  */
 CREATE OR REPLACE FUNCTION queen._follow_hook(k queen.job_checks, j queen.job_row_v2, r_entry queen.job_journal) RETURNS queen.job_checks
 LANGUAGE plpgsql VOLATILE AS $$
@@ -244,7 +245,7 @@ END $$;
 /*
  * Makes the deferred cancellation of a check's job final, and finishes the message of that or a forced one.
  *
- * Locks:     as _lock_delivery; the cancellation.
+ * Locks:     the cursor, the open message, and then the cancellation.
  */
 CREATE OR REPLACE FUNCTION queen._end_deferral(k queen.job_checks) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$

@@ -52,7 +52,7 @@ $$;
 /*
  * Wakes a job whose wait is over, or cancels or forgets some of the children of one that is being canceled or has ended.
  *
- * Locks:     as _wake_job, or else as _release_children.
+ * Locks:     the job's cursor, SKIP LOCKED, and its open message; or else the rows and cursors of its children.
  * Isolation: READ COMMITTED. One statement reads the status and the lease, or a postponement between them would be missed.
  * Bounds:    the redrives of the job.
  */
@@ -140,8 +140,8 @@ END $$;
 /*
  * Cancels some children of a canceled job. Once the job has been deleted, it deletes some of their rows.
  *
- * Locks:     as _cancel_children, _forget_references_to or _forget_children.
- * Bounds:    as _cancel_children or _forget_children.
+ * Locks:     the cursors and rows of the children that it cancels, or the rows that it deletes.
+ * Bounds:    1,000 children.
  */
 CREATE OR REPLACE FUNCTION queen._release_children(k queen.job_checks) RETURNS queen.job_checks
 LANGUAGE plpgsql VOLATILE AS $$
@@ -200,7 +200,7 @@ END $$;
  * Cancels a child if that is requested, and copies its result if it has ended. An encrypted parent gets no plaintext output, so such
  * a child stays unfinished until log_store_child_output_v1 has left the envelope in its row.
  *
- * Locks:     as _cancel_child and _copy_result.
+ * Locks:     to cancel the child's job, those of cancel_job_v2; then the counts of its spawn, and the child.
  */
 CREATE OR REPLACE FUNCTION queen._check_child(k queen.job_checks) RETURNS queen.job_checks
 LANGUAGE plpgsql VOLATILE AS $$

@@ -118,7 +118,7 @@ END $$;
  * as in _call_number.
  *
  * Locks:     the new row. It waits for a transaction that is adding the same one.
- * Raises:    as _call_number and _check_journal_size.
+ * Raises:    QN400 for an invalid p_call; QN413 if the journal is full.
  */
 CREATE OR REPLACE FUNCTION queen._add_entry(p_partition_id uuid, p_offset bigint, r queen.job_journal, p_bytes integer, p_call integer)
 RETURNS boolean

@@ -1,9 +1,10 @@
 /*
  * Calls finish_step_v2 without the number of a call.
  *
- * Locks:     as finish_step_v2.
- * Isolation: as finish_step_v2.
- * Raises:    as finish_step_v2.
+ * Locks:     _journal_lock in shared mode (see _leased_job), then the entry; waits at most 5 s for each.
+ * Isolation: any; above READ COMMITTED, a deleted job causes 40001.
+ * Raises:    QN400 for an invalid value, or in another transaction than that of begin_step_v1; QN409 without the lease;
+ *            QN413 for a large value or a full journal; 55P03.
  */
 CREATE OR REPLACE FUNCTION queen.finish_step_v1(
     p_partition_id uuid,

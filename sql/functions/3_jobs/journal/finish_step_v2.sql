@@ -1,7 +1,8 @@
 /*
  * Records the result of a step that begin_step_v1 has begun.
  *
- * Locks:     as _leased_job and _store_own_result; waits at most 5 s for each.
+ * Locks:     _journal_lock in shared mode (see _leased_job), then the entry, and above READ COMMITTED briefly the segment;
+ *            waits at most 5 s for each.
  * Isolation: any; above READ COMMITTED, a deleted job causes 40001.
  * Raises:    QN400 in another transaction than that of begin_step_v1; as _leased_job and _store_own_result; 55P03.
  */

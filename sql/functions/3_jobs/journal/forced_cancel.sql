@@ -4,7 +4,7 @@
  * Forces the cancellations of some offsets in the group of their task.
  *
  * Locks:     the cancellations.
- * Bounds:    as _ever_delivered, and the checks that watch the same range.
+ * Bounds:    the open messages, redrives and entries of journals in the range, and the checks that watch it.
  */
 CREATE OR REPLACE FUNCTION queen._force_cancellations(p_queue_id uuid, p_partition_id uuid, p_offsets int8multirange) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
@@ -45,7 +45,7 @@ END $$;
  * Forces the cancellation of a hook's job, unless p_hook is NULL, and requests that of the children which are canceling already.
  * _check_job cancels the others.
  *
- * Locks:     as cancel_job_v2.
+ * Locks:     the arrival, timer, delivery or dead letter of the hook's job; see cancel_job_v2.
  * Bounds:    the children that have not ended.
  */
 CREATE OR REPLACE FUNCTION queen._force_descendants(k queen.job_checks, p_hook text) RETURNS void

@@ -2,7 +2,8 @@
  * Returns a page of a job's journal.
  *
  * Isolation: any; all reads use one snapshot.
- * Bounds:    as get_job_v2 and _children_document, and p_limit entries, with those that have the call and position of the last.
+ * Bounds:    the search for the job; p_limit entries, with those that have the call and position of the last; the failed
+ *            children of their spawns.
  * Raises:    QN404 for an unknown job; as get_job_v2 and _page_start.
  */
 CREATE OR REPLACE FUNCTION queen.get_journal_v1(

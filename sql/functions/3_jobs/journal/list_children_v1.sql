@@ -2,7 +2,7 @@
  * Returns a page of the children of a spawn, as the latest checks have found them.
  *
  * Isolation: any; all reads use one snapshot.
- * Bounds:    as get_job_v2, and p_limit children.
+ * Bounds:    the search for the job, and p_limit children.
  * Raises:    QN404 for an unknown job or spawn; as get_job_v2 and _page_start.
  */
 CREATE OR REPLACE FUNCTION queen.list_children_v1(

@@ -2,8 +2,8 @@
  * Begins a wait, or records how it has ended. A patch is a wait that ends at once, with its answer as the value. mailbox.sql
  * describes the waits of a mailbox.
  *
- * Locks:     as _leased_job, as _has_passed or _begin_mailbox_call, the entry, then as _take_values or _reset_attempts;
- *            waits at most 5 s for each.
+ * Locks:     _journal_lock in shared mode (see _leased_job), and exclusively for a patch or a mailbox_close; the entry; then
+ *            the mailbox's values, or the job's cursor or open message. Waits at most 5 s for each.
  * Isolation: READ COMMITTED.
  * Raises:    QN400 for an invalid argument, or a task with one run for each key; as _leased_job, _begin_mailbox_call and _add_entry; 55P03.
  */

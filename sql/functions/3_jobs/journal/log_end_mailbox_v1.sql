@@ -1,10 +1,10 @@
 /*
  * Closes the mailbox of a job whose function has returned without doing so, and counts the unread values.
  *
- * Locks:     as _leased_job, then _journal_lock exclusively; waits at most 5 s for each.
+ * Locks:     _journal_lock in shared mode (see _leased_job), and then exclusively; waits at most 5 s for each.
  * Isolation: READ COMMITTED.
  * Bounds:    the unread values.
- * Raises:    as _leased_job; 55P03.
+ * Raises:    QN409 without the lease, or if a cancellation has closed the journal; QN403 for another tenant; 55P03.
  */
 CREATE OR REPLACE FUNCTION queen.log_end_mailbox_v1(
     p_partition_id uuid,

@@ -2,10 +2,10 @@
  * Returns the entries that a run of a job replays, and removes the marks of the previous run. From now on the job cannot expire,
  * whatever postpones it.
  *
- * Locks:     as _leased_job, then the job's expiry and the marked entries, then as _await_forgotten or _reset_attempts;
- *            waits at most 5 s for each.
+ * Locks:     _journal_lock in shared mode (see _leased_job), the job's expiry and the marked entries; then the entries of
+ *            forgotten spawns, or with p_step the job's cursor or open message. Waits at most 5 s for each.
  * Bounds:    the journal, and 8 MiB of the outputs of children.
- * Raises:    as _leased_job; 55P03.
+ * Raises:    QN409 without the lease, or if a cancellation has closed the journal; QN403 for another tenant; 55P03.
  */
 CREATE OR REPLACE FUNCTION queen.log_open_journal_v1(
     p_partition_id uuid,

@@ -2,7 +2,7 @@
  * Builds the response of GET /api/v1/jobs/{reference}/cancellation-preview.
  *
  * Isolation: any; all reads use one snapshot.
- * Bounds:    as get_job_v2 and _count_following.
+ * Bounds:    the search for the job, and its descendants; see _count_following.
  * Raises:    QN404 for an unknown job; as get_job_v2.
  */
 CREATE OR REPLACE FUNCTION queen.log_preview_cancellation_v1(p_reference text, p_group text DEFAULT NULL, p_tenant_id uuid DEFAULT NULL)

@@ -2,9 +2,11 @@
  * Records a step for a server, which encrypts the value or error if necessary. A step that has ended gives the job all of
  * its attempts again.
  *
- * Locks:     as _leased_job and _store_step, then as _reset_attempts; waits at most 5 s for each.
+ * Locks:     _journal_lock in shared mode (see _leased_job), the entry, and after an earlier attempt the job's cursor or
+ *            open message; waits at most 5 s for each.
  * Isolation: READ COMMITTED.
- * Raises:    as _leased_job, _value_entry, _error_entry, _store_step and _ended_step; 55P03.
+ * Raises:    QN400 for an invalid argument, or a step that has committed by itself; QN409 without the lease, or for
+ *            plaintext on an encrypted queue; QN413 for a large value or a full journal; QN403 for another tenant; 55P03.
  */
 CREATE OR REPLACE FUNCTION queen.log_record_result_v1(
     p_partition_id uuid,

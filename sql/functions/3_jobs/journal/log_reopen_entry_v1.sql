@@ -2,8 +2,8 @@
  * Marks an entry whose failure ends a run of a job. The next run removes the mark, unless a redrive has forgotten the entry. A
  * completed wait for a signal has failed because of the value's type, so the signal is marked with it.
  *
- * Locks:     as _leased_job, then the entries; waits at most 5 s for each.
- * Raises:    as _leased_job; 55P03.
+ * Locks:     _journal_lock in shared mode (see _leased_job), then the entries; waits at most 5 s for each.
+ * Raises:    QN409 without the lease, or if a cancellation has closed the journal; QN403 for another tenant; 55P03.
  */
 CREATE OR REPLACE FUNCTION queen.log_reopen_entry_v1(
     p_partition_id uuid,

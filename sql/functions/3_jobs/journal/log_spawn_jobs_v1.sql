@@ -5,7 +5,8 @@
  * p_payloads, p_options, p_sealed and p_producer_sub are as in log_enqueue_v2, except that an option generatedId marks a job
  * whose id is unique already.
  *
- * Locks:     as _leased_job and _free_spawn_name, the spawn and its items, then as _store_jobs.
+ * Locks:     _journal_lock in shared mode (see _leased_job); those of _free_spawn_name if the spawn was forgotten; the spawn
+ *            and its items; then the children's unique keys, timers and partitions.
  * Isolation: READ COMMITTED.
  * Bounds:    1,000 jobs, and 100 ancestors.
  * Raises:    QN400 if a chunk is missing, and as _watch_children; QN409 with detail p_keyed; QN503 if the spawn needs

@@ -1,7 +1,8 @@
 /*
  * Records a step in the transaction that has its effects.
  *
- * Locks:     as _leased_job and _store_own_result; waits at most 5 s for each.
+ * Locks:     _journal_lock in shared mode (see _leased_job), then the entry, and above READ COMMITTED briefly the segment;
+ *            waits at most 5 s for each.
  * Isolation: any; above READ COMMITTED, a step that another run has recorded can cause 40001, as does a deleted job.
  * Raises:    QN409 if the step has been recorded, or without the lease; as _store_own_result and _ended_step; 55P03.
  */

@@ -2,7 +2,8 @@
  * Redrives the dead letter of a job. With p_from_step it rewinds the job: see redrives.sql. p_sealed_payload is as in
  * replay_dead_letter_v1.
  *
- * Locks:     as replay_dead_letter_v1 and _rewind; it waits at most 5 s for each. None in a dry run.
+ * Locks:     the job's unique key, its partition and the dead letter, then the entries that change; it waits at most 5 s for
+ *            each. None in a dry run.
  * Isolation: READ COMMITTED only, except in a dry run.
  * Bounds:    the journal, and the children of the spawns and waits that it forgets.
  * Raises:    QN400 for an unknown p_from_step; QN404 for an unknown job; QN409 for one that is not a dead letter or cannot be

@@ -5,7 +5,8 @@
  * Does what _check_child does, but first redrives the child if that is requested. It keeps watching an expired child, so that
  * retention leaves its payload for as long as the parent could be redriven.
  *
- * Locks:     as _release_shared, or as _redrive_child and _check_child.
+ * Locks:     to redrive or cancel the child's job, those of _redrive_child or cancel_job_v2; then the counts of its spawn,
+ *            and the child.
  */
 CREATE OR REPLACE FUNCTION queen._follow_child(k queen.job_checks) RETURNS queen.job_checks
 LANGUAGE plpgsql VOLATILE AS $$
@@ -42,7 +43,7 @@ END $$;
  * Runs a child again if it is a dead letter or has expired, unless its parent has been canceled or has forgotten it. Returns false if
  * that must be tried again later, for example because another job has its unique key.
  *
- * Locks:     as replay_dead_letter_v1 and _enqueue_expired.
+ * Locks:     the job's unique key, its partition and the dead letter, then the child.
  */
 CREATE OR REPLACE FUNCTION queen._redrive_child(k queen.job_checks) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
@@ -79,7 +80,7 @@ END $$;
  * Enqueues an expired child again, without its expiry. It passes through a dead letter, so that the rules of redrives apply. The
  * expired job stays as it is, and the new one takes its place among the children.
  *
- * Locks:     as replay_dead_letter_v1, then the child.
+ * Locks:     the job's unique key, its partition and the dead letter, then the child.
  */
 CREATE OR REPLACE FUNCTION queen._enqueue_expired(p_tenant_id uuid, c queen.job_children, j queen.job_row_v2) RETURNS queen.replay_row
 LANGUAGE plpgsql VOLATILE AS $$

@@ -93,8 +93,9 @@ END $$;
 /*
  * Completes the rewind of a job whose dead letter has just been redriven. j is its status from before that.
  *
- * Locks:     as _forget_entries and _recount_entries.
- * Bounds:    as _forget_entries, and the values that the forgotten steps have emitted. Checks do the work for the children of forgotten spawns.
+ * Locks:     the forgotten entries, the values that they have taken from the mailbox, and the entries whose totals change.
+ * Bounds:    the journal, the failed children of the forgotten waits, and the values that the forgotten steps have emitted.
+ *            Checks do the work for the children of forgotten spawns.
  */
 CREATE OR REPLACE FUNCTION queen._rewind(j queen.job_row_v2, p_entries queen.job_journal[]) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$

@@ -1,10 +1,11 @@
 /*
  * Stores a value in a job's mailbox, in the caller's transaction. A job that waits for one is woken by a check after the commit.
  *
- * Locks:     as _hold_for_signal, then _journal_lock in shared mode, then as _add_entry; waits at most 5 s for each.
+ * Locks:     the job's arrival, or its timer or that timer's dead letter; _journal_lock in shared mode; the new entry. Waits
+ *            at most 5 s for each.
  * Isolation: any; above READ COMMITTED, a concurrent value with the same id, the closing of the mailbox or the job's entry
  *            into the log causes 40001.
- * Bounds:    as get_job_v2 and _check_mailbox_room.
+ * Bounds:    the search for the job, and the unread values if the journal is half full.
  * Raises:    QN400 for an invalid id; QN404 for an unknown job; QN409 with the reason of _mailbox_refusal; QN413 without room;
  *            as get_job_v2 and _value_entry; 55P03.
  */

@@ -11,7 +11,7 @@
 /*
  * Returns the children that stand for a job, unless they have been released. There are several if items of a spawn have the same id.
  *
- * Bounds:    as _find_job, and those children.
+ * Bounds:    the search for the job, and those children.
  */
 CREATE OR REPLACE FUNCTION queen._children_of_job(p_tenant_id uuid, p_reference text) RETURNS SETOF queen.job_children
 LANGUAGE plpgsql STABLE AS $$
@@ -107,7 +107,7 @@ END $$;
 /*
  * Releases the child of k from its parent if it is shared, instead of canceling it, and reports whether it is.
  *
- * Locks:     as _copy_result, then the checks of the children that stand for the same job.
+ * Locks:     for each child that stands for the same job, the counts of its spawn, the child and its checks.
  */
 CREATE OR REPLACE FUNCTION queen._release_shared(k queen.job_checks) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$

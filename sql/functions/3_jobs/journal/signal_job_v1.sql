@@ -3,7 +3,7 @@
  *
  * Locks:     the job's arrival, or its timer or that timer's dead letter FOR KEY SHARE, then as _add_entry; waits at most 5 s for each.
  * Isolation: any; above READ COMMITTED, a concurrent signal of the same name or the job's entry into the log causes 40001.
- * Bounds:    as get_job_v2.
+ * Bounds:    the search for the job, and its journal.
  * Raises:    QN404 for an unknown job; QN409 for one that has ended; as get_job_v2, _value_entry and _add_entry; 55P03.
  */
 CREATE OR REPLACE FUNCTION queen.signal_job_v1(p_reference text, p_name text, p_value json DEFAULT 'null', p_tenant_id uuid DEFAULT NULL)

@@ -36,7 +36,8 @@ END $$;
 /*
  * Creates a spawn if necessary, locks it, and returns it as it is for this lease. Returns NULL fields if it is complete.
  *
- * Raises:    as _leased_job and _add_entry; QN409 with detail p_keyed if the earlier items were identified in the other way.
+ * Raises:    QN400 for an invalid name or p_call; QN409 without the lease, or with detail p_keyed if the earlier items were
+ *            identified in the other way; QN413 if the journal is full.
  */
 CREATE OR REPLACE FUNCTION queen._lock_spawn(j queen._held_job, p_name text, p_queue text, p_keyed boolean, p_call integer)
 RETURNS queen.job_spawns

@@ -15,7 +15,7 @@
  * Unlike an UPDATE, the upsert takes no predicate lock, with which unrelated SERIALIZABLE steps would conflict.
  *
  * Locks:     the entry. It waits for a transaction that has begun or recorded the step.
- * Raises:    as _call_number and _check_journal_size.
+ * Raises:    QN400 for an invalid p_call; QN413 if the journal is full.
  */
 CREATE OR REPLACE FUNCTION queen._store_step(j queen._held_job, r queen.job_journal, p_call integer) RETURNS queen.job_journal
 LANGUAGE plpgsql VOLATILE AS $$
@@ -71,7 +71,7 @@ END $$;
 /*
  * Stores the result of a step in an application's transaction, and returns as _store_step.
  *
- * Locks:     as _store_step and _require_open_journal.
+ * Locks:     the entry; above READ COMMITTED, briefly also the segment and the entry that would close the journal.
  * Raises:    QN400 for a value on an encrypted queue; as _value_entry, _store_step and _require_open_journal.
  */
 CREATE OR REPLACE FUNCTION queen._store_own_result(j queen._held_job, p_name text, p_value json, p_call integer) RETURNS queen.job_journal

@@ -33,7 +33,7 @@ END $$;
  * seconds late with another one due.
  *
  * Bounds:    1,000 times.
- * Raises:    as _next_time.
+ * Raises:    22023 if PostgreSQL no longer knows the time zone.
  */
 CREATE OR REPLACE FUNCTION queen._due_times(
     r queen.schedule_rule,
@@ -64,7 +64,7 @@ END $$;
  * computed keeps the error and is tried again a minute later. A unique one fires only its latest due time, and none
  * while its key is held. Returns whether it stopped at a limit.
  *
- * Locks:     as _lock_due_schedules, and as _take_schedule_key.
+ * Locks:     the due schedules FOR UPDATE SKIP LOCKED, then the keys of the unique ones.
  * Bounds:    p_limit schedules, and about p_limit timers and 8 MiB of payloads.
  */
 CREATE OR REPLACE FUNCTION queen._advance_schedules(p_tenant_id uuid, p_limit integer, p_now timestamptz)

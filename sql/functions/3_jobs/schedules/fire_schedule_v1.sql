@@ -1,7 +1,7 @@
 /*
  * Creates a timer with the message of a schedule, due now. The schedule itself is neither locked nor changed.
  *
- * Locks:     as _reserve_schedule_key, if the schedule is unique; waits at most 5 s.
+ * Locks:     the key of a unique schedule; waits at most 5 s.
  * Raises:    QN400; QN404; QN409 if its unique key is held; 55P03.
  */
 CREATE OR REPLACE FUNCTION queen.fire_schedule_v1(p_queue text, p_name text, p_tenant_id uuid DEFAULT NULL)

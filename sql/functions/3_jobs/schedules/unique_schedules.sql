@@ -2,7 +2,7 @@
  * Reserves the key of a unique schedule for the job of one of its timers, as an enqueue would. Returns whether an unfinished job
  * keeps it, and otherwise the running job that the new one must follow, if any.
  *
- * Locks:     as _reserve_unique_keys.
+ * Locks:     the unique key, which precedes any timer or partition.
  */
 CREATE OR REPLACE FUNCTION queen._reserve_schedule_key(r queen.log_timers, p_key text, OUT is_held boolean, OUT predecessor text)
 LANGUAGE plpgsql VOLATILE AS $$

@@ -2,8 +2,8 @@
  * Fires due timers of a tenant. Timers of a locked partition stay due, which keeps their order. If they are
  * part of a full batch, they could keep all others waiting, and are postponed by a second.
  *
- * Locks:     as _lock_due_timers, then as _push_timers.
- * Bounds:    as _lock_due_timers.
+ * Locks:     the due timers FOR UPDATE SKIP LOCKED, then their partitions; see log_push_v1.
+ * Bounds:    p_limit timers and 8 MiB of payloads, or one larger payload.
  */
 CREATE OR REPLACE FUNCTION queen._fire_timers(
     p_tenant_id uuid,

@@ -6,7 +6,7 @@
  *
  * Locks:     timer rows in (queue, timer_key) order, each as _accept_timer. p_lock_timeout_ms limits each wait until the
  *            transaction ends.
- * Isolation: as schedule_v1.
+ * Isolation: any; above READ COMMITTED, a concurrent change of a timer causes 40001.
  * Raises:    QN400; QN409 with detail p_sealed[grp] for an encryption mismatch, as in log_transaction_v2; 55P03.
  */
 CREATE OR REPLACE FUNCTION queen.log_apply_timers_v1(

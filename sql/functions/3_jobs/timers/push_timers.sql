@@ -34,7 +34,7 @@ $$;
  * agree on _deduplicates. With p_skip_locked, one locked id gives all of them the status id_locked.
  *
  * Locks:     the caller holds the timer rows, which keeps their tuple ids valid. Then as log_push_v1.
- * Raises:    as log_push_v1.
+ * Raises:    QN400 for a message that a push would reject; 40001 if a partition is deleted concurrently.
  */
 CREATE OR REPLACE FUNCTION queen._push_timers(p_tenant_id uuid, p_timers tid[], p_skip_locked boolean)
 RETURNS TABLE (timers tid[], status text, error text)

@@ -2,7 +2,8 @@
  * Schedules one message in the caller's transaction. The timer key defaults to a random UUID, and the transaction id to
  * the message id.
  *
- * Locks:     as _accept_timer; waits at most 5 s, or the caller's lock_timeout if that is shorter.
+ * Locks:     the timer, and on a task first the job's keys (see _store_jobs); waits at most 5 s, or the caller's
+ *            lock_timeout if that is shorter.
  * Isolation: any; above READ COMMITTED, a concurrent change of the timer causes 40001.
  * Raises:    QN400; QN409 for an encrypted queue; 55P03.
  */

@@ -64,7 +64,7 @@ $$;
  * job is examined at once, whatever its time; see 3_jobs/jobs/held_keys.sql.
  *
  * Locks:     the timer row. If it is being fired, the call waits and then creates a new timer.
- * Raises:    as _check_timer.
+ * Raises:    QN400 for a message that a push would reject, or a time that is out of range.
  */
 CREATE OR REPLACE FUNCTION queen._store_timer(r queen.log_timers, p_sequence bigint) RETURNS queen.timer_result_row
 LANGUAGE plpgsql VOLATILE AS $$
@@ -109,7 +109,7 @@ END $$;
  * Deletes a timer. On the queue of a task, its job is then canceled.
  *
  * Locks:     the timer row. If it is being fired, the call waits and then returns absent.
- * Raises:    as _check_timer_key.
+ * Raises:    QN400 for an invalid queue name or timer key.
  */
 CREATE OR REPLACE FUNCTION queen._delete_timer(p_tenant_id uuid, p_queue text, p_timer_key text)
 RETURNS queen.timer_result_row
