@@ -37,6 +37,20 @@ COMMENT ON VIEW queen.replay_row IS
 'busy (the dead letter is kept and error gives the reason); gone; or movable in a dry run. queue and partition name '
 'the destination; transaction_id is that of the original message.';
 
+-- Which dead letters of a tenant _dead_letter_page returns. In the other columns, NULL matches everything.
+CREATE OR REPLACE VIEW queen._dead_letter_filter AS
+SELECT
+    NULL::uuid AS tenant_id,
+    NULL::text AS queue,
+    NULL::text AS consumer_group,
+    NULL::text AS partition,
+    NULL::text AS transaction_id, -- of the message, or the one that it had before its first redrive
+    NULL::text AS error, -- a part of it
+    NULL::timestamptz AS from_at, -- the earliest time of failure
+    NULL::timestamptz AS to_at, -- excluded
+    NULL::text AS signature -- of the error; see _dead_letter_cause
+WHERE false;
+
 -- A dead letter on its way through _move_dead_letters.
 CREATE OR REPLACE VIEW queen._replay AS
 SELECT

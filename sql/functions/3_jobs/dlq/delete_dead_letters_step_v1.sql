@@ -25,6 +25,8 @@ LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
+    r_filter queen._dead_letter_filter := queen._letter_filter(v_tenant, p_queue, p_consumer_group, p_partition,
+        p_transaction_id, p_error, p_from, p_to, p_signature);
     v_ids uuid[];
     r_out queen.purge_row;
 BEGIN
@@ -34,9 +36,8 @@ BEGIN
         PERFORM queen._raise('QN400', 'p_max_rows must be at least 1', 'p_max_rows');
     END IF;
     SELECT array_agg(b.id ORDER BY b.failed_at, b.id), max(b.failed_at) INTO v_ids, r_out.after_failed_at
-    FROM queen._dead_letter_page(v_tenant, p_queue, least(p_max_rows, 1000), p_newest_first => false, p_consumer_group => p_consumer_group,
-        p_partition => p_partition, p_transaction_id => p_transaction_id, p_error => p_error, p_from => p_from, p_to => p_to,
-        p_signature => p_signature, p_after_failed_at => p_after_failed_at, p_after_id => p_after_id) b;
+    FROM queen._dead_letter_page(r_filter, least(p_max_rows, 1000), p_newest_first => false,
+        p_after_failed_at => p_after_failed_at, p_after_id => p_after_id) b;
     r_out.deleted := queen._delete_dead_letters(v_ids);
     r_out.after_id := v_ids[least(p_max_rows, 1000)];
     IF r_out.after_id IS NULL THEN

@@ -26,8 +26,8 @@ BEGIN
     END IF;
     RETURN queen._delete_dead_letters(ARRAY(
         SELECT d.id
-        FROM queen._dead_letter_page(v_tenant, p_queue, least(p_max_rows, 10000), p_newest_first => false,
-            p_consumer_group => p_consumer_group) d));
+        FROM queen._dead_letter_page(queen._letter_filter(v_tenant, p_queue, p_consumer_group),
+            least(p_max_rows, 10000), p_newest_first => false) d));
 END $$;
 COMMENT ON FUNCTION queen.delete_dead_letters_v1(text, text, integer, uuid) IS
 'Deletes a batch of dead letters of a queue or consumer group and returns the count. Repeat until the count is less '

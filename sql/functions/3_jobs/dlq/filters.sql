@@ -1,3 +1,20 @@
+-- Returns a filter for _dead_letter_page.
+CREATE OR REPLACE FUNCTION queen._letter_filter(
+    p_tenant_id uuid,
+    p_queue text,
+    p_consumer_group text,
+    p_partition text DEFAULT NULL,
+    p_transaction_id text DEFAULT NULL,
+    p_error text DEFAULT NULL,
+    p_from timestamptz DEFAULT NULL,
+    p_to timestamptz DEFAULT NULL,
+    p_signature text DEFAULT NULL
+) RETURNS queen._dead_letter_filter
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT ROW(p_tenant_id, p_queue, p_consumer_group, p_partition, p_transaction_id, p_error, p_from, p_to,
+        p_signature)::queen._dead_letter_filter
+$$;
+
 -- Returns the dead letters that match all non-NULL filters. The function is inlined. p_scope is the result of _dead_letter_scope;
 -- callers pass it as a variable to a custom plan, which leaves one branch of each CASE. A message that has failed again after a
 -- redrive also matches its first id. Without a scope, the caller must leave out the queues of other tenants, and deleted ones.
@@ -63,47 +80,41 @@ LANGUAGE sql IMMUTABLE AS $$
 $$;
 
 /*
- * Selects the matching dead letters that follow a position, in the order of their failure or its reverse. It reads one index in
- * order and joins nothing, so its plan does not depend on statistics.
+ * Selects the matching dead letters in the order of their failure or its reverse. p_after_failed_at and p_after_id are the
+ * last row of the previous page. It reads one index in order and joins nothing, so its plan does not depend on statistics.
  *
  * Bounds:    p_max_rows rows, plus the rows that the filters skip.
  */
 CREATE OR REPLACE FUNCTION queen._dead_letter_page(
-    p_tenant_id uuid,
-    p_queue text,
+    r_filter queen._dead_letter_filter,
     p_max_rows bigint,
     p_newest_first boolean,
-    p_consumer_group text DEFAULT NULL,
-    p_partition text DEFAULT NULL,
-    p_transaction_id text DEFAULT NULL,
-    p_error text DEFAULT NULL,
-    p_from timestamptz DEFAULT NULL,
-    p_to timestamptz DEFAULT NULL,
-    p_signature text DEFAULT NULL,
     p_after_failed_at timestamptz DEFAULT NULL,
     p_after_id uuid DEFAULT NULL
 ) RETURNS TABLE (id uuid, partition_id uuid, failed_at timestamptz, bytes integer)
 LANGUAGE plpgsql STABLE ROWS 100 AS $$
 DECLARE
-    v_scope uuid := queen._dead_letter_scope(p_tenant_id, p_queue, p_partition);
+    v_scope uuid := queen._dead_letter_scope(r_filter.tenant_id, r_filter.queue, r_filter.partition);
     v_after_id uuid := coalesce(p_after_id, '00000000-0000-0000-0000-000000000000');
 BEGIN
     -- An index scan might start at the filter's time instead of the row comparison, so the position's time is a bound of its own.
     IF p_newest_first THEN
         RETURN QUERY
         SELECT d.id, d.partition_id, d.failed_at, d.bytes
-        FROM queen._filtered_dead_letters(
-            v_scope, p_consumer_group, p_partition, p_transaction_id, p_error, p_from, p_to, p_signature) d
+        FROM queen._filtered_dead_letters(v_scope, r_filter.consumer_group, r_filter.partition, r_filter.transaction_id,
+            r_filter.error, r_filter.from_at, r_filter.to_at, r_filter.signature) d
         WHERE (p_after_failed_at IS NULL OR d.failed_at <= p_after_failed_at AND (d.failed_at, d.id) < (p_after_failed_at, v_after_id))
-          AND (v_scope IS NOT NULL OR (SELECT q.tenant_id = p_tenant_id AND q.deleted_at IS NULL FROM queen.queues q WHERE q.id = d.queue_id))
+          AND (v_scope IS NOT NULL
+            OR (SELECT q.tenant_id = r_filter.tenant_id AND q.deleted_at IS NULL FROM queen.queues q WHERE q.id = d.queue_id))
         ORDER BY d.scope DESC, d.failed_at DESC, d.id DESC LIMIT p_max_rows;
     ELSE
         RETURN QUERY
         SELECT d.id, d.partition_id, d.failed_at, d.bytes
-        FROM queen._filtered_dead_letters(
-            v_scope, p_consumer_group, p_partition, p_transaction_id, p_error, p_from, p_to, p_signature) d
+        FROM queen._filtered_dead_letters(v_scope, r_filter.consumer_group, r_filter.partition, r_filter.transaction_id,
+            r_filter.error, r_filter.from_at, r_filter.to_at, r_filter.signature) d
         WHERE (p_after_failed_at IS NULL OR d.failed_at >= p_after_failed_at AND (d.failed_at, d.id) > (p_after_failed_at, v_after_id))
-          AND (v_scope IS NOT NULL OR (SELECT q.tenant_id = p_tenant_id AND q.deleted_at IS NULL FROM queen.queues q WHERE q.id = d.queue_id))
+          AND (v_scope IS NOT NULL
+            OR (SELECT q.tenant_id = r_filter.tenant_id AND q.deleted_at IS NULL FROM queen.queues q WHERE q.id = d.queue_id))
         ORDER BY d.scope, d.failed_at, d.id LIMIT p_max_rows;
     END IF;
 END $$;

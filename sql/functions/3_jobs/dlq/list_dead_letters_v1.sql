@@ -19,8 +19,8 @@ BEGIN
     PERFORM queen._check_page(p_limit, p_offset);
     RETURN QUERY
     SELECT d.*
-    FROM queen._dead_letter_page(v_tenant, p_queue, p_offset::bigint + least(p_limit, 1000), p_newest_first => true,
-        p_consumer_group => p_consumer_group) WITH ORDINALITY b
+    FROM queen._dead_letter_page(queen._letter_filter(v_tenant, p_queue, p_consumer_group),
+        p_offset::bigint + least(p_limit, 1000), p_newest_first => true) WITH ORDINALITY b
     CROSS JOIN LATERAL queen._dead_letter(v_tenant, b.id) d
     WHERE b.ordinality > p_offset
     ORDER BY b.ordinality;

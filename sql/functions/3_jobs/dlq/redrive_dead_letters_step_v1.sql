@@ -30,6 +30,8 @@ LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
+    r_filter queen._dead_letter_filter := queen._letter_filter(v_tenant, p_queue, p_consumer_group, p_partition,
+        p_transaction_id, p_error, p_from, p_to, p_signature);
     v_only_group boolean := coalesce(p_only_group, true);
     v_ids uuid[];
     v_partition_ids uuid[];
@@ -48,9 +50,8 @@ BEGIN
     INTO v_ids, v_partition_ids, v_times
     FROM (
         SELECT c.*, row_number() OVER w AS ord, sum(c.bytes) OVER w AS total
-        FROM queen._dead_letter_page(v_tenant, p_queue, least(p_max_rows, 1000), p_newest_first => false, p_consumer_group => p_consumer_group,
-            p_partition => p_partition, p_transaction_id => p_transaction_id, p_error => p_error, p_from => p_from, p_to => p_to,
-            p_signature => p_signature, p_after_failed_at => p_after_failed_at, p_after_id => p_after_id) c
+        FROM queen._dead_letter_page(r_filter, least(p_max_rows, 1000), p_newest_first => false,
+            p_after_failed_at => p_after_failed_at, p_after_id => p_after_id) c
         WINDOW w AS (ORDER BY c.failed_at, c.id)
     ) x
     WHERE x.ord = 1 OR coalesce(x.total, 0) <= 4194304;

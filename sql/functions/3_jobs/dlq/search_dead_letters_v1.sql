@@ -22,6 +22,8 @@ LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
+    r_filter queen._dead_letter_filter := queen._letter_filter(v_tenant, p_queue, p_consumer_group, p_partition,
+        p_transaction_id, p_error, p_from, p_to, p_signature);
 BEGIN
     PERFORM queen._check_error_filter(v_tenant, p_queue, p_error);
     IF coalesce(p_max_rows, 0) < 1 THEN
@@ -29,9 +31,8 @@ BEGIN
     END IF;
     RETURN QUERY
     SELECT d.*
-    FROM queen._dead_letter_page(v_tenant, p_queue, p_max_rows, p_newest_first => true, p_consumer_group => p_consumer_group,
-        p_partition => p_partition, p_transaction_id => p_transaction_id, p_error => p_error, p_from => p_from, p_to => p_to,
-        p_signature => p_signature, p_after_failed_at => p_after_failed_at, p_after_id => p_after_id) WITH ORDINALITY b
+    FROM queen._dead_letter_page(r_filter, p_max_rows, p_newest_first => true,
+        p_after_failed_at => p_after_failed_at, p_after_id => p_after_id) WITH ORDINALITY b
     CROSS JOIN LATERAL queen._dead_letter(v_tenant, b.id) d
     ORDER BY b.ordinality;
 END $$;

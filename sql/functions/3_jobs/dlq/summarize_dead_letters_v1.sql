@@ -18,15 +18,15 @@ LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
+    r_filter queen._dead_letter_filter := queen._letter_filter(v_tenant, p_queue, p_consumer_group, p_partition,
+        p_transaction_id, p_error, p_from, p_to, p_signature);
     v_scope uuid := queen._dead_letter_scope(v_tenant, p_queue, p_partition);
 BEGIN
     PERFORM queen._check_error_filter(v_tenant, p_queue, p_error);
     RETURN (
         WITH sample AS MATERIALIZED (
             SELECT b.id, b.failed_at, d.queue, d.error
-            FROM queen._dead_letter_page(v_tenant, p_queue, 10000, p_newest_first => true, p_consumer_group => p_consumer_group,
-                p_partition => p_partition, p_transaction_id => p_transaction_id, p_error => p_error, p_from => p_from, p_to => p_to,
-                p_signature => p_signature) b
+            FROM queen._dead_letter_page(r_filter, 10000, p_newest_first => true) b
             CROSS JOIN LATERAL (
                 SELECT (SELECT q.name FROM queen.queues q WHERE q.id = x.queue_id) AS queue, x.error
                 FROM queen.log_dlq x WHERE x.id = b.id OFFSET 0) d

@@ -66,24 +66,23 @@ CREATE OR REPLACE FUNCTION queen._export_dead_letters(
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     c_max_bytes CONSTANT integer := 4 * 1024 * 1024;
-    v_queue text := p_filter ->> 'queue';
-    v_from timestamptz := queen._filter_time(p_filter, 'from');
+    r_filter queen._dead_letter_filter := queen._letter_filter(p_tenant_id, p_filter ->> 'queue', p_filter ->> 'consumerGroup',
+        p_filter ->> 'partition', p_filter ->> 'transactionId', p_filter ->> 'error', queen._filter_time(p_filter, 'from'), p_to,
+        p_filter ->> 'signature');
     r_after record := queen._parse_page('dlq', '{dlq}', 1, p_after);
     v_bytes bigint := 0;
     v_record json;
     r record;
 BEGIN
-    IF v_queue IS NOT NULL THEN -- an empty export of a misspelled queue would pass for a backup
-        PERFORM queen._find_queue(v_queue, p_tenant_id);
+    IF r_filter.queue IS NOT NULL THEN -- an empty export of a misspelled queue would pass for a backup
+        PERFORM queen._find_queue(r_filter.queue, p_tenant_id);
     END IF;
-    PERFORM queen._check_error_filter(p_tenant_id, v_queue, p_filter ->> 'error');
+    PERFORM queen._check_error_filter(p_tenant_id, r_filter.queue, r_filter.error);
     records := '{}';
     -- A loop, so that no payload is read after the page is full.
     FOR r IN
         SELECT b.id, b.failed_at
-        FROM queen._dead_letter_page(p_tenant_id, v_queue, 500, p_newest_first => false, p_consumer_group => p_filter ->> 'consumerGroup',
-            p_partition => p_filter ->> 'partition', p_transaction_id => p_filter ->> 'transactionId', p_error => p_filter ->> 'error',
-            p_from => v_from, p_to => p_to, p_signature => p_filter ->> 'signature',
+        FROM queen._dead_letter_page(r_filter, 500, p_newest_first => false,
             p_after_failed_at => r_after.name::timestamptz, p_after_id => r_after.subname::uuid) b
     LOOP
         v_record := queen._exported_dead_letter(r.id);
