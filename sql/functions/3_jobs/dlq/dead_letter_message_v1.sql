@@ -60,30 +60,31 @@ COMMENT ON FUNCTION queen.dead_letter_message_v1(text, text, text, bigint, text,
 'The dead letter''s error is p_reason, followed by the last error of the message.';
 
 -- Raises the errors of dead_letter_message_v1, except that for an open message which has been finished.
-CREATE OR REPLACE FUNCTION queen._check_dead_letter(c queen.log_consumers, p_offset bigint, p_reason text) RETURNS void
+CREATE OR REPLACE FUNCTION queen._check_dead_letter(r_cursor queen.log_consumers, p_offset bigint, p_reason text) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r record;
+    r_position record;
 BEGIN
     SELECT h.log_start, h.head_offset, n.at AS next_offset,
-           (SELECT m.at FROM queen._message_offsets(h.id, c.consumer_group, n.at, 1) m) AS next_message,
-           (SELECT m.at = p_offset FROM queen._message_offsets(h.id, c.consumer_group, p_offset, 1) m) AS is_message,
-           queen._first_open(h.id, c.consumer_group, c.next_due) IS NOT NULL OR queen._is_unordered(h.id, c.consumer_group) AS unordered
-    INTO r
-    FROM queen.partition_head h CROSS JOIN LATERAL queen._next_offset(h.id, h.log_start, h.head_offset, c.committed) n
-    WHERE h.id = c.partition_id;
+           (SELECT m.at FROM queen._message_offsets(h.id, r_cursor.consumer_group, n.at, 1) m) AS next_message,
+           (SELECT m.at = p_offset FROM queen._message_offsets(h.id, r_cursor.consumer_group, p_offset, 1) m) AS is_message,
+           queen._first_open(h.id, r_cursor.consumer_group, r_cursor.next_due) IS NOT NULL
+               OR queen._is_unordered(h.id, r_cursor.consumer_group) AS unordered
+    INTO r_position
+    FROM queen.partition_head h CROSS JOIN LATERAL queen._next_offset(h.id, h.log_start, h.head_offset, r_cursor.committed) n
+    WHERE h.id = r_cursor.partition_id;
     IF NOT FOUND THEN
         PERFORM queen._raise('QN404', 'the group has not read this partition');
-    ELSIF (p_offset BETWEEN 0 AND r.head_offset) IS NOT TRUE THEN
+    ELSIF (p_offset BETWEEN 0 AND r_position.head_offset) IS NOT TRUE THEN
         PERFORM queen._raise('QN400', 'offset must be that of a stored message', 'offset');
     ELSIF char_length(p_reason) > 1000 THEN
         PERFORM queen._raise('QN400', 'reason is longer than 1000 characters', 'reason');
-    ELSIF p_offset < r.next_offset AND NOT r.unordered THEN
-        PERFORM queen._raise('QN409', format('the group is now at offset %s, not %s', r.next_offset, p_offset));
-    ELSIF p_offset > c.committed AND r.is_message IS NOT TRUE OR p_offset < r.log_start THEN
+    ELSIF p_offset < r_position.next_offset AND NOT r_position.unordered THEN
+        PERFORM queen._raise('QN409', format('the group is now at offset %s, not %s', r_position.next_offset, p_offset));
+    ELSIF p_offset > r_cursor.committed AND r_position.is_message IS NOT TRUE OR p_offset < r_position.log_start THEN
         PERFORM queen._raise('QN409', format('the group has no message at offset %s', p_offset));
-    ELSIF p_offset > r.next_message AND NOT c.lease_conflated THEN
+    ELSIF p_offset > r_position.next_message AND NOT r_cursor.lease_conflated THEN
         PERFORM queen._raise('QN409', format('the group must first %s or dead-letter the message at offset %s',
-            CASE WHEN r.unordered THEN 'receive' ELSE 'complete' END, r.next_message));
+            CASE WHEN r_position.unordered THEN 'receive' ELSE 'complete' END, r_position.next_message));
     END IF;
 END $$;

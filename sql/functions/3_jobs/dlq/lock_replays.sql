@@ -7,53 +7,56 @@ CREATE OR REPLACE FUNCTION queen._lock_replays(p_ids uuid[], p_partition_ids uui
 RETURNS queen._replay[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r queen._replay;
+    r_replay queen._replay;
     r_checked queen._replay; -- the last whose group was checked, with the error
     v_replays queen._replay[] := '{}';
 BEGIN
-    FOR r IN
-        SELECT u.item, u.id, u.partition_id, (SELECT p.name FROM queen.log_partitions p WHERE p.id = u.partition_id),
-            d.consumer_group, d.transaction_id, d.failed_at, d.only_group, d.unique_key, d.error, NULL, NULL, NULL, NULL
-        FROM unnest(p_ids, p_partition_ids) WITH ORDINALITY u (id, partition_id, item)
+    FOR r_replay IN
+        SELECT given.item, given.id, given.partition_id, (SELECT p.name FROM queen.log_partitions p WHERE p.id = given.partition_id),
+            letter.consumer_group, letter.transaction_id, letter.failed_at, letter.only_group,
+            letter.unique_key, letter.error, NULL, NULL, NULL, NULL
+        FROM unnest(p_ids, p_partition_ids) WITH ORDINALITY given (id, partition_id, item)
         LEFT JOIN LATERAL (
             SELECT x.consumer_group, x.transaction_id, x.failed_at, queen._only_group(x, p_only_group) AS only_group,
                 queen._unique_key(x.headers) AS unique_key, queen._letter_error(x, p_needs_envelope) AS error
-            FROM queen.log_dlq x WHERE x.id = u.id FOR UPDATE SKIP LOCKED) d ON true
+            FROM queen.log_dlq x WHERE x.id = given.id FOR UPDATE SKIP LOCKED) letter ON true
     LOOP
-        IF r.failed_at IS NULL THEN
-            SELECT coalesce(d.consumer_group, ''), coalesce(d.transaction_id, ''), coalesce(d.failed_at, 'epoch'),
-                CASE WHEN d.id IS NULL THEN 'gone' ELSE 'busy' END,
-                CASE WHEN d.id IS NOT NULL THEN 'another session holds the dead letter; try again' END
-            INTO r.consumer_group, r.transaction_id, r.failed_at, r.result, r.error
-            FROM (SELECT) one LEFT JOIN queen.log_dlq d ON d.id = r.dlq_id;
-        ELSIF r.only_group IS NOT NULL OR r.error IS NOT NULL THEN
-            IF r.partition_id IS DISTINCT FROM r_checked.partition_id OR r.only_group IS DISTINCT FROM r_checked.only_group THEN
-                r_checked := r;
-                r_checked.error := queen._only_group_error(r.partition_id, r.only_group);
+        IF r_replay.failed_at IS NULL THEN
+            SELECT coalesce(letter.consumer_group, ''), coalesce(letter.transaction_id, ''), coalesce(letter.failed_at, 'epoch'),
+                CASE WHEN letter.id IS NULL THEN 'gone' ELSE 'busy' END,
+                CASE WHEN letter.id IS NOT NULL THEN 'another session holds the dead letter; try again' END
+            INTO r_replay.consumer_group, r_replay.transaction_id, r_replay.failed_at, r_replay.result, r_replay.error
+            FROM (SELECT) one LEFT JOIN queen.log_dlq letter ON letter.id = r_replay.dlq_id;
+        ELSIF r_replay.only_group IS NOT NULL OR r_replay.error IS NOT NULL THEN
+            IF r_replay.partition_id IS DISTINCT FROM r_checked.partition_id
+                OR r_replay.only_group IS DISTINCT FROM r_checked.only_group THEN
+                r_checked := r_replay;
+                r_checked.error := queen._only_group_error(r_replay.partition_id, r_replay.only_group);
             END IF;
-            r.code := CASE WHEN r_checked.error IS NOT NULL THEN 'QN400' WHEN r.error IS NOT NULL THEN 'QN409' END;
-            r.error := coalesce(r_checked.error, r.error);
-            r.result := CASE WHEN r.error IS NOT NULL THEN 'failed' END;
+            r_replay.code := CASE WHEN r_checked.error IS NOT NULL THEN 'QN400' WHEN r_replay.error IS NOT NULL THEN 'QN409' END;
+            r_replay.error := coalesce(r_checked.error, r_replay.error);
+            r_replay.result := CASE WHEN r_replay.error IS NOT NULL THEN 'failed' END;
         END IF;
-        v_replays := array_append(v_replays, r);
+        v_replays := array_append(v_replays, r_replay);
     END LOOP;
     RETURN v_replays;
 END $$;
 
 -- Returns the reason why a dead letter cannot be redriven, or NULL. A seek back lets its job be canceled after its failure.
-CREATE OR REPLACE FUNCTION queen._letter_error(r queen.log_dlq, p_encrypted boolean) RETURNS text
+CREATE OR REPLACE FUNCTION queen._letter_error(r_letter queen.log_dlq, p_encrypted boolean) RETURNS text
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     PERFORM FROM queen.log_cancellations x
-    WHERE x.partition_id = r.partition_id AND x."offset" = r."offset" AND x.consumer_group IN ('', r.consumer_group)
-      AND x.canceled_at > r.failed_at;
+    WHERE x.partition_id = r_letter.partition_id AND x."offset" = r_letter."offset"
+      AND x.consumer_group IN ('', r_letter.consumer_group)
+      AND x.canceled_at > r_letter.failed_at;
     IF FOUND THEN
         IF (SELECT s.state IN ('canceled', 'canceling')
-            FROM queen._states(r.partition_id, r.consumer_group, r."offset", r."offset", now()) s) THEN
+            FROM queen._states(r_letter.partition_id, r_letter.consumer_group, r_letter."offset", r_letter."offset", now()) s) THEN
             RETURN 'its job has been canceled since it failed';
         END IF;
     END IF;
-    RETURN queen._replay_error(r.payload, p_encrypted);
+    RETURN queen._replay_error(r_letter.payload, p_encrypted);
 END $$;
 
 /*

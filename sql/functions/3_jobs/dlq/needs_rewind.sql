@@ -9,65 +9,68 @@
  *
  * Bounds:    the journal, which it reads only for such an error or for a rewind.
  */
-CREATE OR REPLACE FUNCTION queen._rewind_error(d queen.log_dlq, p_from_step text) RETURNS text
+CREATE OR REPLACE FUNCTION queen._rewind_error(r_letter queen.log_dlq, p_from_step text) RETURNS text
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    v_error text := queen._readable_error(d.error) COLLATE "C";
+    v_error text := queen._readable_error(r_letter.error) COLLATE "C";
     v_names_remedy boolean := v_error COLLATE "C" ~ 'a redrive needs (from_step|[fF]romStep)';
     v_may_be_recorded boolean := v_error COLLATE "C" ~ '^(<encrypted>|[A-Za-z_.]*(StepFailed|ChildFailed|SignalTimeout|ChildTimeout): )';
     v_is_own boolean;
-    k queen._journal_key;
-    r record;
+    r_journal queen._journal_key;
+    r_counts record;
 BEGIN
     IF p_from_step IS NULL AND (v_names_remedy OR v_may_be_recorded OR v_error COLLATE "C" ~ 'must not commit|<encrypted>') IS NOT TRUE THEN
         RETURN NULL;
     END IF;
-    v_is_own := d."offset" >= 0 AND d.consumer_group = coalesce(queen._task_group(d.queue_id), d.consumer_group);
-    k := queen._journal_of(d.partition_id, d."offset");
+    v_is_own := r_letter."offset" >= 0
+        AND r_letter.consumer_group = coalesce(queen._task_group(r_letter.queue_id), r_letter.consumer_group);
+    r_journal := queen._journal_of(r_letter.partition_id, r_letter."offset");
     SELECT count(*) AS entries, count(*) FILTER (WHERE e.name = p_from_step COLLATE "C") AS named,
         count(*) FILTER (WHERE e.kind = 'step' AND e.state = 'started') AS committed, count(*) FILTER (WHERE e.reopened) AS marked,
         count(*) FILTER (WHERE queen._is_failure(e)) AS failures
-    INTO r FROM queen.job_journal e
-    WHERE v_is_own AND e.partition_id = k.partition_id AND e."offset" = k."offset" AND NOT queen._is_sent(e.kind)
+    INTO r_counts FROM queen.job_journal e
+    WHERE v_is_own AND e.partition_id = r_journal.partition_id AND e."offset" = r_journal."offset" AND NOT queen._is_sent(e.kind)
       AND e.kind NOT IN ('hook', 'rewind', 'mailbox_end');
-    IF p_from_step IS NOT NULL AND r.named = 0 THEN
+    IF p_from_step IS NOT NULL AND r_counts.named = 0 THEN
         RETURN format('it has no step, wait or spawn %s', to_json(p_from_step));
-    ELSIF p_from_step IS NULL AND r.committed > 0 THEN
+    ELSIF p_from_step IS NULL AND r_counts.committed > 0 THEN
         RETURN 'one of its steps has committed by itself; check what that has written, and redrive it with fromStep (--from-step)';
-    ELSIF (v_names_remedy AND r.entries > 0 OR v_may_be_recorded AND r.marked = 0 AND r.failures > 0) IS NOT TRUE THEN
+    ELSIF (v_names_remedy AND r_counts.entries > 0
+        OR v_may_be_recorded AND r_counts.marked = 0 AND r_counts.failures > 0) IS NOT TRUE THEN
         RETURN NULL;
     ELSIF p_from_step IS NULL THEN
         RETURN 'it would fail again, because it has run steps after its failure; '
             'redrive it with fromStep (--from-step), from the first step that it has undone';
     ELSIF NOT EXISTS (
-        SELECT FROM unnest(queen._entries_to_forget(k.partition_id, k."offset", p_from_step)) e
-        WHERE queen._is_failure(e) OR r.failures = 0 AND e.kind IN ('signal_wait', 'mailbox_wait')) THEN -- a value had the wrong type
+        SELECT FROM unnest(queen._entries_to_forget(r_journal.partition_id, r_journal."offset", p_from_step)) e
+        -- Without a failed entry, a signal or a value of the mailbox has had the wrong type.
+        WHERE queen._is_failure(e) OR r_counts.failures = 0 AND e.kind IN ('signal_wait', 'mailbox_wait')) THEN
         RETURN format('it would fail again, because its failure precedes %s; redrive it from an earlier step', to_json(p_from_step));
     END IF;
     RETURN NULL;
 END $$;
 
 -- Reports whether the replay of an entry raises an error. The function is inlined.
-CREATE OR REPLACE FUNCTION queen._is_failure(e queen.job_journal) RETURNS boolean
+CREATE OR REPLACE FUNCTION queen._is_failure(r_entry queen.job_journal) RETURNS boolean
 LANGUAGE sql IMMUTABLE AS $$
-    SELECT CASE WHEN e.kind = 'child_wait' AND e.state = 'completed' THEN (e.value::json ->> 'failed')::integer > 0
-        ELSE e.state IN ('failed', 'timed_out') END
+    SELECT CASE WHEN r_entry.kind = 'child_wait' AND r_entry.state = 'completed' THEN (r_entry.value::json ->> 'failed')::integer > 0
+        ELSE r_entry.state IN ('failed', 'timed_out') END
 $$;
 
 -- Returns replays in which those that _rewind_error leaves have failed. Their code is not QN409, which a server would retry by id.
 CREATE OR REPLACE FUNCTION queen._keep_unrewound(p_replays queen._replay[], p_from_step text) RETURNS queen._replay[]
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    r record;
+    r_kept record;
 BEGIN
-    FOR r IN
-        SELECT u.item, d.error FROM unnest(p_replays) u CROSS JOIN LATERAL (
-            SELECT queen._rewind_error(x, p_from_step) AS error FROM queen.log_dlq x WHERE x.id = u.dlq_id OFFSET 0) d
-        WHERE d.error IS NOT NULL AND u.result IS DISTINCT FROM 'duplicate'
+    FOR r_kept IN
+        SELECT replay.item, letter.error FROM unnest(p_replays) replay CROSS JOIN LATERAL (
+            SELECT queen._rewind_error(x, p_from_step) AS error FROM queen.log_dlq x WHERE x.id = replay.dlq_id OFFSET 0) letter
+        WHERE letter.error IS NOT NULL AND replay.result IS DISTINCT FROM 'duplicate'
     LOOP
-        p_replays[r.item].result := 'failed';
-        p_replays[r.item].code := 'QN400';
-        p_replays[r.item].error := r.error;
+        p_replays[r_kept.item].result := 'failed';
+        p_replays[r_kept.item].code := 'QN400';
+        p_replays[r_kept.item].error := r_kept.error;
     END LOOP;
     RETURN p_replays;
 END $$;

@@ -14,7 +14,7 @@ DECLARE
     v_rows queen.push_row[];
     r_items record;
     r_row queen.push_row;
-    r queen._replay;
+    r_replay queen._replay;
     i integer;
 BEGIN
     SELECT array_agg(CASE WHEN p_sealed_payload IS NOT NULL AND NOT queen._are_envelopes(ARRAY[d.payload])
@@ -29,7 +29,8 @@ BEGIN
         array_agg((SELECT p.ctid FROM queen.log_partitions p WHERE p.id = g.partition_id))
     INTO v_groups, v_tids
     FROM (
-        SELECT row_number() OVER (ORDER BY u.partition_id) - 1 AS grp, u.partition_id, min(u.ordinality) AS first_item, max(u.ordinality) AS last_item
+        SELECT row_number() OVER (ORDER BY u.partition_id) - 1 AS grp, u.partition_id,
+            min(u.ordinality) AS first_item, max(u.ordinality) AS last_item
         FROM unnest(p_replays) WITH ORDINALITY u GROUP BY u.partition_id ORDER BY u.partition_id
     ) g;
     v_rows := queen._append(v_groups, v_tids, r_items.payloads, r_items.ids, r_items.keys, r_items.traces, r_items.subs,
@@ -39,17 +40,17 @@ BEGIN
     FOREACH r_row IN ARRAY v_rows LOOP
         FOR k IN 0..coalesce(cardinality(r_row.items), r_row.frames) - 1 LOOP
             i := v_groups[r_row.grp + 1].first_item + coalesce(r_row.items[k + 1], r_row.first_item + k);
-            r := p_replays[i];
+            r_replay := p_replays[i];
             IF r_row.status = 'queued' THEN
-                r.result := 'moved';
-                r.message_id := queen._frame_id(r_row.id_base, k);
-                r."offset" := r_row.base_offset + k;
+                r_replay.result := 'moved';
+                r_replay.message_id := queen._frame_id(r_row.id_base, k);
+                r_replay."offset" := r_row.base_offset + k;
             ELSE
-                r.result := 'duplicate';
-                r."offset" := r_row.item_offsets[k + 1];
-                r.error := 'the partition already has a message with this transactionId; the dead letter is kept';
+                r_replay.result := 'duplicate';
+                r_replay."offset" := r_row.item_offsets[k + 1];
+                r_replay.error := 'the partition already has a message with this transactionId; the dead letter is kept';
             END IF;
-            p_replays[i] := r;
+            p_replays[i] := r_replay;
         END LOOP;
     END LOOP;
     RETURN p_replays;

@@ -87,7 +87,7 @@ CREATE OR REPLACE FUNCTION queen._redrive_dead_letters(
 ) RETURNS SETOF queen.replay_row
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r record;
+    r_batch record;
     v_queue_id uuid;
     v_ids uuid[];
     v_destinations uuid[];
@@ -95,33 +95,37 @@ DECLARE
     v_moved uuid[];
 BEGIN
     -- A loop, because _same_or_pooled can create a partition that only a later statement sees.
-    FOR r IN
+    FOR r_batch IN
         SELECT u.partition_id, array_agg(u.id ORDER BY u.ord) AS ids
         FROM unnest(p_ids, p_partition_ids) WITH ORDINALITY u (id, partition_id, ord)
         WHERE NOT p_dry_run GROUP BY 1 ORDER BY 1
     LOOP
-        r.partition_id := queen._same_or_pooled(r.partition_id);
-        SELECT p.queue_id INTO v_queue_id FROM queen.log_partitions p WHERE p.id = r.partition_id FOR NO KEY UPDATE SKIP LOCKED;
-        v_ids := v_ids || r.ids;
-        v_destinations := v_destinations || array_fill(r.partition_id, ARRAY[cardinality(r.ids)]);
-        v_queue_ids := v_queue_ids || array_fill(v_queue_id, ARRAY[cardinality(r.ids)]);
+        r_batch.partition_id := queen._same_or_pooled(r_batch.partition_id);
+        SELECT p.queue_id INTO v_queue_id FROM queen.log_partitions p WHERE p.id = r_batch.partition_id FOR NO KEY UPDATE SKIP LOCKED;
+        v_ids := v_ids || r_batch.ids;
+        v_destinations := v_destinations || array_fill(r_batch.partition_id, ARRAY[cardinality(r_batch.ids)]);
+        v_queue_ids := v_queue_ids || array_fill(v_queue_id, ARRAY[cardinality(r_batch.ids)]);
     END LOOP;
-    FOR r IN
+    FOR r_batch IN
         SELECT (SELECT q FROM queen.queues q WHERE q.id = u.queue_id) AS queue, array_agg(u.id ORDER BY u.ord) AS ids,
             array_agg(u.destination ORDER BY u.ord) AS destinations
         FROM unnest(v_ids, v_destinations, v_queue_ids) WITH ORDINALITY u (id, destination, queue_id, ord) GROUP BY u.queue_id
     LOOP
-        CONTINUE WHEN (r.queue).id IS NULL OR (r.queue).deleted_at IS NOT NULL;
-        RETURN QUERY SELECT * FROM queen._move_dead_letters(r.queue, r.ids, r.destinations, p_only_group, p_sealed_payload => NULL);
-        v_moved := v_moved || r.ids;
+        CONTINUE WHEN (r_batch.queue).id IS NULL OR (r_batch.queue).deleted_at IS NOT NULL;
+        RETURN QUERY
+        SELECT * FROM queen._move_dead_letters(r_batch.queue, r_batch.ids, r_batch.destinations, p_only_group,
+            p_sealed_payload => NULL);
+        v_moved := v_moved || r_batch.ids;
     END LOOP;
     RETURN QUERY
-    SELECT u.id, v.result, coalesce(d.queue, ''), coalesce(d.partition, ''), coalesce(d.consumer_group, ''),
-           coalesce(d.transaction_id, ''), coalesce(d.failed_at, 'epoch'), NULL::uuid, NULL::bigint,
-           CASE WHEN d.rewind_error IS NOT NULL THEN 'QN400' WHEN v.result = 'failed' THEN 'QN409' END,
-           CASE v.result WHEN 'failed' THEN coalesce(d.rewind_error, d.replay_error) WHEN 'caught' THEN d.caught_error
+    SELECT given.id, verdict.result, coalesce(letter.queue, ''), coalesce(letter.partition, ''),
+           coalesce(letter.consumer_group, ''), coalesce(letter.transaction_id, ''), coalesce(letter.failed_at, 'epoch'),
+           NULL::uuid, NULL::bigint,
+           CASE WHEN letter.rewind_error IS NOT NULL THEN 'QN400' WHEN verdict.result = 'failed' THEN 'QN409' END,
+           CASE verdict.result WHEN 'failed' THEN coalesce(letter.rewind_error, letter.replay_error)
+               WHEN 'caught' THEN letter.caught_error
                WHEN 'busy' THEN 'another session holds the partition; try again' END
-    FROM (SELECT unnest(p_ids) EXCEPT SELECT unnest(v_moved)) u (id)
+    FROM (SELECT unnest(p_ids) EXCEPT SELECT unnest(v_moved)) given (id)
     LEFT JOIN LATERAL (
         SELECT l.id, q.name AS queue, p.name AS partition, l.consumer_group, l.transaction_id, l.failed_at,
                queen._caught_error(l) AS caught_error,
@@ -131,12 +135,12 @@ BEGIN
         FROM queen.log_dlq l
         CROSS JOIN LATERAL (SELECT * FROM queen.log_partitions x WHERE x.id = l.partition_id OFFSET 0) p
         CROSS JOIN LATERAL (SELECT * FROM queen.queues x WHERE x.id = p.queue_id OFFSET 0) q
-        WHERE l.id = u.id AND q.deleted_at IS NULL
+        WHERE l.id = given.id AND q.deleted_at IS NULL
         OFFSET 0 -- one key lookup per id
-    ) d ON true
+    ) letter ON true
     CROSS JOIN LATERAL (
-        SELECT CASE WHEN d.id IS NULL THEN 'gone' WHEN d.rewind_error IS NOT NULL THEN 'failed'
-            WHEN d.caught_error IS NOT NULL THEN 'caught' WHEN NOT p_dry_run THEN 'busy'
-            WHEN d.replay_error IS NOT NULL THEN 'failed' ELSE 'movable' END AS result
-    ) v;
+        SELECT CASE WHEN letter.id IS NULL THEN 'gone' WHEN letter.rewind_error IS NOT NULL THEN 'failed'
+            WHEN letter.caught_error IS NOT NULL THEN 'caught' WHEN NOT p_dry_run THEN 'busy'
+            WHEN letter.replay_error IS NOT NULL THEN 'failed' ELSE 'movable' END AS result
+    ) verdict;
 END $$;

@@ -4,16 +4,16 @@
 CREATE OR REPLACE FUNCTION queen._wait_behind_busy(r_queue queen.queues, p_replays queen._replay[]) RETURNS queen._replay[]
 LANGUAGE plpgsql IMMUTABLE AS $$
 DECLARE
-    r queen._replay;
+    r_replay queen._replay;
     v_blocked uuid[];
 BEGIN
-    FOREACH r IN ARRAY CASE WHEN r_queue.ordered THEN p_replays ELSE '{}' END LOOP
-        IF r.result = 'busy' THEN
-            v_blocked := array_append(v_blocked, r.partition_id);
-        ELSIF r.result IS NULL AND r.partition_id = ANY (v_blocked) THEN
-            r.result := 'busy';
-            r.error := 'an earlier dead letter of its partition is busy; try again';
-            p_replays[r.item] := r;
+    FOREACH r_replay IN ARRAY CASE WHEN r_queue.ordered THEN p_replays ELSE '{}' END LOOP
+        IF r_replay.result = 'busy' THEN
+            v_blocked := array_append(v_blocked, r_replay.partition_id);
+        ELSIF r_replay.result IS NULL AND r_replay.partition_id = ANY (v_blocked) THEN
+            r_replay.result := 'busy';
+            r_replay.error := 'an earlier dead letter of its partition is busy; try again';
+            p_replays[r_replay.item] := r_replay;
         END IF;
     END LOOP;
     RETURN p_replays;
@@ -55,32 +55,35 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._keep_outdated(r_queue queen.queues, p_replays queen._replay[], p_by_id boolean) RETURNS queen._replay[]
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    r record;
+    r_replay record;
     v_partition_id uuid;
     v_newest bigint;
 BEGIN
     IF NOT queen._has_one_run_per(r_queue.tenant_id, r_queue.name) THEN
         RETURN p_replays;
     END IF;
-    FOR r IN
-        SELECT u.item, u.partition_id, d.requested, min(d.requested) OVER (PARTITION BY u.partition_id) AS oldest
-        FROM unnest(p_replays) u CROSS JOIN LATERAL (
+    FOR r_replay IN
+        SELECT replay.item, replay.partition_id, letter.requested,
+            min(letter.requested) OVER (PARTITION BY replay.partition_id) AS oldest
+        FROM unnest(p_replays) replay CROSS JOIN LATERAL (
             SELECT x.partition_id, queen._requested_offset(x.partition_id, x."offset") AS requested FROM queen.log_dlq x
-            WHERE x.id = u.dlq_id OFFSET 0) d
-        WHERE u.result IS NULL AND d.partition_id = u.partition_id AND d.requested >= 0 AND coalesce(u.only_group, 'tasks') = 'tasks'
-          AND NOT queen._is_default_or_spread(u.partition)
-        ORDER BY u.partition_id, u.item
+            WHERE x.id = replay.dlq_id OFFSET 0) letter
+        WHERE replay.result IS NULL AND letter.partition_id = replay.partition_id AND letter.requested >= 0
+          AND coalesce(replay.only_group, 'tasks') = 'tasks'
+          AND NOT queen._is_default_or_spread(replay.partition)
+        ORDER BY replay.partition_id, replay.item
     LOOP
-        IF r.partition_id IS DISTINCT FROM v_partition_id THEN
-            v_partition_id := r.partition_id;
-            v_newest := queen._newest_request(r.partition_id, r.oldest, p_or_completed => NOT p_by_id);
+        IF r_replay.partition_id IS DISTINCT FROM v_partition_id THEN
+            v_partition_id := r_replay.partition_id;
+            v_newest := queen._newest_request(r_replay.partition_id, r_replay.oldest, p_or_completed => NOT p_by_id);
         END IF;
-        IF r.requested < v_newest THEN
-            p_replays[r.item].result := 'duplicate';
-            p_replays[r.item].error := 'its task has one_run_per, and a newer job of its key has replaced it; the dead letter is kept. '
+        IF r_replay.requested < v_newest THEN
+            p_replays[r_replay.item].result := 'duplicate';
+            p_replays[r_replay.item].error :=
+                'its task has one_run_per, and a newer job of its key has replaced it; the dead letter is kept. '
                 'To run it anyway, redrive it by its id when that job has ended';
         END IF;
-        v_newest := greatest(v_newest, r.requested);
+        v_newest := greatest(v_newest, r_replay.requested);
     END LOOP;
     RETURN p_replays;
 END $$;

@@ -4,8 +4,7 @@
  * With one_run_per, a replay takes a key as a new job would; see 3_jobs/jobs/outdated_keys.sql. If its partition has dead letters
  * with other keys, it also takes that of an earlier redrive, because a job between the two may follow in a later step.
  *
- * Locks:     the unique keys. The caller holds partitions, which follow them in the lock order, so it gives up on a locked
- *            key.
+ * Locks:     the unique keys. The caller holds partitions, which follow them in the lock order, so it waits only 50 ms.
  * Bounds:    with one_run_per, 1,000 dead letters of each partition; more count as having other keys.
  */
 CREATE OR REPLACE FUNCTION queen._reserve_replay_keys(r_queue queen.queues, p_replays queen._replay[]) RETURNS queen._replay[]
@@ -17,7 +16,7 @@ DECLARE
     v_mixed text[]; -- those partitions
     v_item integer;
     v_outdated text[];
-    r queen._replay;
+    r_replay queen._replay;
 BEGIN
     IF v_keys = '{}' THEN
         RETURN p_replays;
@@ -42,17 +41,17 @@ BEGIN
     LOOP
         p_replays[v_item].unique_key := NULL;
     END LOOP;
-    FOR r IN
+    FOR r_replay IN
         SELECT (k.replay).* FROM (
             SELECT u AS replay, row_number() OVER (PARTITION BY u.unique_key COLLATE "C" ORDER BY u.item) AS turn
             FROM unnest(p_replays) u WHERE u.result IS NULL AND u.unique_key IS NOT NULL
         ) k
         WHERE v_held IS NULL OR k.turn > 1 OR (k.replay).unique_key IN (SELECT unnest(v_held))
     LOOP
-        r.result := CASE WHEN v_held IS NULL THEN 'busy' ELSE 'duplicate' END;
-        r.error := CASE WHEN v_held IS NULL THEN 'another transaction is enqueuing unique jobs; try again'
-            ELSE format('an unfinished job has its unique key %s; the dead letter is kept', to_json(r.unique_key)) END;
-        p_replays[r.item] := r;
+        r_replay.result := CASE WHEN v_held IS NULL THEN 'busy' ELSE 'duplicate' END;
+        r_replay.error := CASE WHEN v_held IS NULL THEN 'another transaction is enqueuing unique jobs; try again'
+            ELSE format('an unfinished job has its unique key %s; the dead letter is kept', to_json(r_replay.unique_key)) END;
+        p_replays[r_replay.item] := r_replay;
     END LOOP;
     RETURN p_replays;
 END $$;
@@ -61,15 +60,16 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._replays_as_jobs(p_replays queen._replay[]) RETURNS queen._new_job[]
 LANGUAGE plpgsql IMMUTABLE AS $$
 DECLARE
-    r queen._replay;
+    r_replay queen._replay;
     r_job queen._new_job;
     v_jobs queen._new_job[] := '{}';
 BEGIN
-    FOREACH r IN ARRAY p_replays LOOP
-        CONTINUE WHEN r.result IS NOT NULL OR r.only_group <> 'tasks' OR queen._is_default_or_spread(r.partition);
-        r_job.item := r.item;
-        r_job.partition := r.partition;
-        r_job.unique_key := r.unique_key;
+    FOREACH r_replay IN ARRAY p_replays LOOP
+        CONTINUE WHEN r_replay.result IS NOT NULL OR r_replay.only_group <> 'tasks'
+            OR queen._is_default_or_spread(r_replay.partition);
+        r_job.item := r_replay.item;
+        r_job.partition := r_replay.partition;
+        r_job.unique_key := r_replay.unique_key;
         v_jobs := array_append(v_jobs, r_job);
     END LOOP;
     RETURN v_jobs;
@@ -81,26 +81,28 @@ CREATE OR REPLACE FUNCTION queen._ended_references(r_queue queen.queues, p_repla
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_group text := (
-        SELECT queen._definition_group(d.definition) FROM queen.queue_definitions d
-        WHERE d.tenant_id = r_queue.tenant_id AND d.queue = r_queue.name AND d.expires_at IS NULL);
+        SELECT queen._definition_group(letter.definition) FROM queen.queue_definitions letter
+        WHERE letter.tenant_id = r_queue.tenant_id AND letter.queue = r_queue.name AND letter.expires_at IS NULL);
 BEGIN
     RETURN ARRAY(
         SELECT x.reference
-        FROM unnest(p_replays) u
+        FROM unnest(p_replays) replay
         CROSS JOIN LATERAL (
             SELECT y.partition_id, y."offset", (SELECT p.name FROM queen.log_partitions p WHERE p.id = y.partition_id) AS partition
             FROM queen.log_dlq y
-            WHERE y.id = u.dlq_id AND (
+            WHERE y.id = replay.dlq_id AND (
                 SELECT o.state = 'dead_letter' AND y.queue_id = r_queue.id FROM queen.log_outcomes o
                 WHERE o.partition_id = y.partition_id AND o.consumer_group = v_group AND o."offset" = y."offset")
-            OFFSET 0) d
+            OFFSET 0) letter
         CROSS JOIN LATERAL (
-            SELECT queen._encode_reference(r_queue.name, d.partition, u.transaction_id, d."offset", p_deliver_at => NULL)
+            SELECT queen._encode_reference(r_queue.name, letter.partition, replay.transaction_id,
+                letter."offset", p_deliver_at => NULL)
             UNION ALL
             -- The reference of a delayed job has the time and partition of its timer.
-            SELECT queen._encode_reference(r_queue.name, n.name, u.transaction_id, p_offset => NULL, p_deliver_at => t.deliver_at)
-            FROM queen.log_timer_outcomes t, unnest(ARRAY[d.partition, 'Default']) n (name)
-            WHERE t.partition_id = d.partition_id AND t."offset" = d."offset"
-              AND t.job_hash = queen._job_hash(r_queue.tenant_id, r_queue.name, n.name, u.transaction_id)) x (reference)
-        WHERE u.result IS NULL AND u.unique_key IS NOT NULL);
+            SELECT queen._encode_reference(r_queue.name, n.name, replay.transaction_id,
+                p_offset => NULL, p_deliver_at => fired.deliver_at)
+            FROM queen.log_timer_outcomes fired, unnest(ARRAY[letter.partition, 'Default']) n (name)
+            WHERE fired.partition_id = letter.partition_id AND fired."offset" = letter."offset"
+              AND fired.job_hash = queen._job_hash(r_queue.tenant_id, r_queue.name, n.name, replay.transaction_id)) x (reference)
+        WHERE replay.result IS NULL AND replay.unique_key IS NOT NULL);
 END $$;

@@ -25,11 +25,11 @@ BEGIN
     PERFORM queen._check_error_filter(v_tenant, p_queue, p_error);
     RETURN (
         WITH sample AS MATERIALIZED (
-            SELECT b.id, b.failed_at, d.queue, d.error
-            FROM queen._dead_letter_page(r_filter, 10000, p_newest_first => true) b
+            SELECT page.id, page.failed_at, d.queue, d.error
+            FROM queen._dead_letter_page(r_filter, 10000, p_newest_first => true) page
             CROSS JOIN LATERAL (
                 SELECT (SELECT q.name FROM queen.queues q WHERE q.id = x.queue_id) AS queue, x.error
-                FROM queen.log_dlq x WHERE x.id = b.id OFFSET 0) d
+                FROM queen.log_dlq x WHERE x.id = page.id OFFSET 0) d
         ),
         cause AS (
             SELECT queen._dead_letter_cause(s.error) COLLATE "C" AS signature, count(*) AS n,
@@ -40,14 +40,14 @@ BEGIN
         )
         SELECT json_build_object(
             'at', queen._utc(queen._clamp_time(least(p_to, statement_timestamp()))),
-            'total', CASE WHEN t.n < 10000 THEN t.n ELSE (
+            'total', CASE WHEN totals.n < 10000 THEN totals.n ELSE (
                 SELECT count(*) FROM queen._filtered_dead_letters(
                     v_scope, p_consumer_group, p_partition, p_transaction_id, p_error, p_from, p_to, p_signature) d
                 WHERE v_scope IS NOT NULL
                    OR (d.queue_id IN (SELECT q.id FROM queen.queues q WHERE q.tenant_id = v_tenant AND q.deleted_at IS NULL)) IS TRUE) END,
-            'sampled', t.n,
-            'caught', l.caught,
-            'needRewind', l.unrewound,
+            'sampled', totals.n,
+            'caught', left_out.caught,
+            'needRewind', left_out.unrewound,
             'causes', (
                 SELECT coalesce(json_agg(json_strip_nulls(json_build_object(
                     'signature', c.signature,
@@ -63,10 +63,11 @@ BEGIN
                               AND queen._records_completions(d.queue_id) OFFSET 0) n (name)
                         WHERE n.name IS NOT NULL))) ORDER BY c.n DESC, c.signature), '[]')
                 FROM (SELECT * FROM cause x ORDER BY x.n DESC, x.signature LIMIT 50) c))
-        FROM (SELECT coalesce(sum(c.n), 0) AS n FROM cause c) t,
+        FROM (SELECT coalesce(sum(c.n), 0) AS n FROM cause c) totals,
             queen._count_left(ARRAY(
                 SELECT unnest(g.ids) FROM (SELECT s.queue, array_agg(s.id) AS ids FROM sample s GROUP BY s.queue) g
-                WHERE (SELECT queen._records_completions(q.id) FROM queen._named_queue(v_tenant, g.queue) q)), p_from_step => NULL) l);
+                WHERE (SELECT queen._records_completions(q.id) FROM queen._named_queue(v_tenant, g.queue) q)),
+                    p_from_step => NULL) left_out);
 END $$;
 COMMENT ON FUNCTION queen.summarize_dead_letters_v1(text, text, text, text, text, timestamptz, timestamptz, text, uuid)
     IS

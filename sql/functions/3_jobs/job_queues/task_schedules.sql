@@ -4,22 +4,22 @@
 CREATE OR REPLACE FUNCTION queen._task_schedule(p_member jsonb) RETURNS queen.schedules
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r queen.schedules;
+    r_schedule queen.schedules;
 BEGIN
     PERFORM queen._check_members(p_member, 'schedule', '',
         '{name,cron,timezone,payload,partition,priority,headers,unique,uniqueKey,expiresMs}', '{}');
     PERFORM queen._raise('QN400', n || ' must be a JSON string', n) FROM unnest('{name,cron,timezone}'::text[]) n
     WHERE jsonb_typeof(p_member -> n) NOT IN ('string', 'null');
-    r.name := p_member ->> 'name';
-    r.cron := p_member ->> 'cron';
-    r.timezone := coalesce(p_member ->> 'timezone', 'UTC');
-    r.partition := p_member ->> 'partition';
-    r.payload := coalesce(p_member -> 'payload', 'null')::text;
-    r.headers := queen._schedule_headers(r.payload, p_member - '{name,cron,timezone,payload}'::text[]);
-    r.encrypted := false;
-    r.definition := p_member;
-    PERFORM queen._check_schedule_name('-', r.name), queen._parse_rule(r.cron, r.timezone, now());
-    RETURN r;
+    r_schedule.name := p_member ->> 'name';
+    r_schedule.cron := p_member ->> 'cron';
+    r_schedule.timezone := coalesce(p_member ->> 'timezone', 'UTC');
+    r_schedule.partition := p_member ->> 'partition';
+    r_schedule.payload := coalesce(p_member -> 'payload', 'null')::text;
+    r_schedule.headers := queen._schedule_headers(r_schedule.payload, p_member - '{name,cron,timezone,payload}'::text[]);
+    r_schedule.encrypted := false;
+    r_schedule.definition := p_member;
+    PERFORM queen._check_schedule_name('-', r_schedule.name), queen._parse_rule(r_schedule.cron, r_schedule.timezone, now());
+    RETURN r_schedule;
 END $$;
 
 -- Raises QN400 for an invalid list, and QN413 as _print_payloads.
@@ -79,18 +79,18 @@ $$;
 CREATE OR REPLACE FUNCTION queen._restore_task_schedules(r_queue queen.queues) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r queen.schedules;
+    r_schedule queen.schedules;
 BEGIN
-    FOR r IN
+    FOR r_schedule IN
         SELECT s.* FROM queen.queue_definitions d, jsonb_populate_recordset(NULL::queen.schedules, d.ended_schedules) s
         WHERE d.tenant_id = r_queue.tenant_id AND d.queue = r_queue.name
     LOOP
-        IF r.fire_at < now() AND r.updated_at < now() - interval '24 hours' AND r.last_error IS NULL THEN
-            r.next_at := queen._next_time(r.rule, now());
-            r.fire_at := r.next_at;
-            r.last_missed_at := now();
+        IF r_schedule.fire_at < now() AND r_schedule.updated_at < now() - interval '24 hours' AND r_schedule.last_error IS NULL THEN
+            r_schedule.next_at := queen._next_time(r_schedule.rule, now());
+            r_schedule.fire_at := r_schedule.next_at;
+            r_schedule.last_missed_at := now();
         END IF;
-        INSERT INTO queen.schedules VALUES (r.*) ON CONFLICT DO NOTHING;
+        INSERT INTO queen.schedules VALUES (r_schedule.*) ON CONFLICT DO NOTHING;
     END LOOP;
     IF FOUND THEN
         UPDATE queen.queue_definitions d SET ended_schedules = NULL WHERE d.tenant_id = r_queue.tenant_id AND d.queue = r_queue.name;
@@ -107,7 +107,7 @@ CREATE OR REPLACE FUNCTION queen._apply_task_schedules(r_queue queen.queues, p_s
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_member jsonb;
-    r queen.schedules;
+    r_schedule queen.schedules;
 BEGIN
     PERFORM queen._restore_task_schedules(r_queue);
     DELETE FROM queen.schedules s
@@ -119,11 +119,12 @@ BEGIN
             SELECT s.definition FROM queen.schedules s
             WHERE s.tenant_id = r_queue.tenant_id AND s.queue = r_queue.name AND s.name = m ->> 'name')
     LOOP
-        r := queen._task_schedule(v_member);
-        r.tenant_id := r_queue.tenant_id;
-        r.queue := r_queue.name;
-        PERFORM queen._store_schedule(r, p_paused => NULL);
+        r_schedule := queen._task_schedule(v_member);
+        r_schedule.tenant_id := r_queue.tenant_id;
+        r_schedule.queue := r_queue.name;
+        PERFORM queen._store_schedule(r_schedule, p_paused => NULL);
         UPDATE queen.schedules s SET definition = v_member, declared_at = NULL
-        WHERE s.tenant_id = r.tenant_id AND s.queue = r.queue AND s.name = r.name AND s.definition IS DISTINCT FROM v_member;
+        WHERE s.tenant_id = r_schedule.tenant_id AND s.queue = r_schedule.queue
+          AND s.name = r_schedule.name AND s.definition IS DISTINCT FROM v_member;
     END LOOP;
 END $$;

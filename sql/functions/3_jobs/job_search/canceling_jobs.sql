@@ -11,9 +11,10 @@ BEGIN
 END $$;
 
 -- Returns the offsets of a partition that have a deferred cancellation. The function is inlined.
-CREATE OR REPLACE FUNCTION queen._deferred_messages(h queen.partition_head) RETURNS TABLE (at bigint)
+CREATE OR REPLACE FUNCTION queen._deferred_messages(r_head queen.partition_head) RETURNS TABLE (at bigint)
 LANGUAGE sql STABLE AS $$
-    SELECT x."offset" FROM queen.log_cancellations x WHERE x.queue_id = h.queue_id AND x.partition_id = h.id AND x.mode = 'deferred'
+    SELECT x."offset" FROM queen.log_cancellations x
+    WHERE x.queue_id = r_head.queue_id AND x.partition_id = r_head.id AND x.mode = 'deferred'
 $$;
 
 -- Returns the partitions in which a group has a lease, or a job has a deferred cancellation. The caller must leave out those of
@@ -31,23 +32,26 @@ $$;
  *
  * Bounds:    a few lookups; if the task has on_cancel, also the first 1,000 cancellations in the range.
  */
-CREATE OR REPLACE FUNCTION queen._first_canceling(h queen.partition_head, c queen.log_consumers, p_low bigint, p_high bigint,
-    p_step integer, p_now timestamptz) RETURNS bigint
+CREATE OR REPLACE FUNCTION queen._first_canceling(r_head queen.partition_head,
+    r_cursor queen.log_consumers, p_low bigint, p_high bigint,
+    p_direction integer, p_now timestamptz) RETURNS bigint
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    v_offsets bigint[] := ARRAY[CASE p_step
-        WHEN 1 THEN (SELECT d.at FROM queen._deferred_messages(h) d WHERE d.at BETWEEN p_low AND p_high ORDER BY d.at LIMIT 1)
-        ELSE (SELECT d.at FROM queen._deferred_messages(h) d WHERE d.at BETWEEN p_low AND p_high ORDER BY d.at DESC LIMIT 1) END];
+    v_offsets bigint[] := ARRAY[CASE p_direction
+        WHEN 1 THEN (SELECT d.at FROM queen._deferred_messages(r_head) d WHERE d.at BETWEEN p_low AND p_high ORDER BY d.at LIMIT 1)
+        ELSE (SELECT d.at FROM queen._deferred_messages(r_head) d
+            WHERE d.at BETWEEN p_low AND p_high ORDER BY d.at DESC LIMIT 1) END];
 BEGIN
-    IF c.next_due IS NOT NULL AND queen._awaits_cancel_hook(h.queue_id) THEN
+    IF r_cursor.next_due IS NOT NULL AND queen._awaits_cancel_hook(r_head.queue_id) THEN
         v_offsets := v_offsets || ARRAY(
             SELECT x."offset" FROM (
                 SELECT y."offset", y.expires_at FROM queen.log_cancellations y
-                WHERE y.partition_id = h.id AND y."offset" <= least(p_high, c.committed) AND y."offset" >= greatest(p_low, (
+                WHERE y.partition_id = r_head.id AND y."offset" <= least(p_high, r_cursor.committed)
+                  AND y."offset" >= greatest(p_low, (
                     SELECT m."offset" FROM queen.log_open_messages m
-                    WHERE m.partition_id = h.id AND m.consumer_group = c.consumer_group ORDER BY m."offset" LIMIT 1))
+                    WHERE m.partition_id = r_head.id AND m.consumer_group = r_cursor.consumer_group ORDER BY m."offset" LIMIT 1))
                 ORDER BY y."offset" LIMIT 1000) x
             WHERE x.expires_at <= p_now);
     END IF;
-    RETURN (SELECT min(o.at * p_step) * p_step FROM unnest(v_offsets) o (at));
+    RETURN (SELECT min(o.at * p_direction) * p_direction FROM unnest(v_offsets) o (at));
 END $$;

@@ -3,19 +3,21 @@
 -- match is impossible; _window_jobs still decides about every job that is returned. All of them are inlined.
 
 -- Reports whether a partition can have a job in one of p_states, as far as its cursor tells; see also canceling_jobs.sql.
--- c can be NULL.
-CREATE OR REPLACE FUNCTION queen._may_have_state(p_states text[], h queen.partition_head, c queen.log_consumers) RETURNS boolean
+-- r_cursor can be NULL.
+CREATE OR REPLACE FUNCTION queen._may_have_state(p_states text[], r_head queen.partition_head, r_cursor queen.log_consumers)
+RETURNS boolean
 LANGUAGE sql IMMUTABLE AS $$
-    SELECT ('completed' = ANY (p_states) AND c.committed >= h.log_start
-        OR 'pending' = ANY (p_states) AND h.head_offset > coalesce(c.committed, -1)
-        OR p_states && '{pending,running,retrying}' AND queen._has_tried(c) AND (c.next_due IS NOT NULL OR h.head_offset > c.committed)
+    SELECT ('completed' = ANY (p_states) AND r_cursor.committed >= r_head.log_start
+        OR 'pending' = ANY (p_states) AND r_head.head_offset > coalesce(r_cursor.committed, -1)
+        OR p_states && '{pending,running,retrying}' AND queen._has_tried(r_cursor)
+            AND (r_cursor.next_due IS NOT NULL OR r_head.head_offset > r_cursor.committed)
         OR p_states && '{dead_letter,canceled}') IS TRUE
 $$;
 
 -- Reports whether a cursor may have a running or retrying job.
-CREATE OR REPLACE FUNCTION queen._has_tried(c queen.log_consumers) RETURNS boolean
+CREATE OR REPLACE FUNCTION queen._has_tried(r_cursor queen.log_consumers) RETURNS boolean
 LANGUAGE sql IMMUTABLE AS $$
-    SELECT num_nonnulls(c.next_due, c.attempt_offset, c.retry_at, c.last_error) > 0
+    SELECT num_nonnulls(r_cursor.next_due, r_cursor.attempt_offset, r_cursor.retry_at, r_cursor.last_error) > 0
 $$;
 
 /*
@@ -24,36 +26,41 @@ $$;
  *
  * Bounds:    1,000 outcomes, and 32 segments or 32 KiB of payloads.
  */
-CREATE OR REPLACE FUNCTION queen._last_candidate(f queen._job_filter, h queen.partition_head, c queen.log_consumers,
+CREATE OR REPLACE FUNCTION queen._last_candidate(r_filter queen._job_filter,
+    r_head queen.partition_head, r_cursor queen.log_consumers,
     p_group text, p_high bigint)
 RETURNS TABLE (at bigint, cost integer)
 LANGUAGE sql STABLE AS $$
-    SELECT CASE WHEN e.may_match THEN CASE WHEN queen._filters_payloads(f) THEN p.at ELSE p_high END END, coalesce(p.cost, 0)
+    SELECT CASE WHEN quick_test.may_match THEN CASE WHEN queen._filters_payloads(r_filter) THEN by_payload.at ELSE p_high END END,
+        coalesce(by_payload.cost, 0)
     FROM (
         SELECT p_high IS NOT NULL AND (
-            'completed' = ANY (f.states) AND c.committed >= h.log_start
-            OR f.states && '{pending,running,retrying}' AND (h.head_offset > coalesce(c.committed, -1)
-                OR (SELECT true FROM queen.log_open_messages m WHERE m.partition_id = h.id AND m.consumer_group = p_group LIMIT 1))
-            OR 'running' = ANY (f.states) AND (SELECT true FROM queen._deferred_messages(h) LIMIT 1)
-            OR 'dead_letter' = ANY (f.states) AND (SELECT true FROM queen.log_dlq d WHERE d.partition_id = h.id LIMIT 1)
-            OR 'canceled' = ANY (f.states) AND (c.sought_past IS NOT NULL
-                OR (SELECT true FROM queen.log_cancellations x WHERE x.partition_id = h.id LIMIT 1)
+            'completed' = ANY (r_filter.states) AND r_cursor.committed >= r_head.log_start
+            OR r_filter.states && '{pending,running,retrying}' AND (r_head.head_offset > coalesce(r_cursor.committed, -1)
+                OR (SELECT true FROM queen.log_open_messages m
+                    WHERE m.partition_id = r_head.id AND m.consumer_group = p_group LIMIT 1))
+            OR 'running' = ANY (r_filter.states) AND (SELECT true FROM queen._deferred_messages(r_head) LIMIT 1)
+            OR 'dead_letter' = ANY (r_filter.states) AND (SELECT true FROM queen.log_dlq d WHERE d.partition_id = r_head.id LIMIT 1)
+            OR 'canceled' = ANY (r_filter.states) AND (r_cursor.sought_past IS NOT NULL
+                OR (SELECT true FROM queen.log_cancellations x WHERE x.partition_id = r_head.id LIMIT 1)
                 OR (SELECT true FROM queen.log_outcomes o
-                    WHERE o.partition_id = h.id AND o.consumer_group = p_group AND o.state <> 'completed' LIMIT 1))
+                    WHERE o.partition_id = r_head.id AND o.consumer_group = p_group AND o.state <> 'completed' LIMIT 1))
         ) AND (
-            f.error IS NULL AND (h.head_stamp < f.from_at) IS NOT TRUE
-            OR h.head_offset - h.log_start >= 1000
-            OR f.error IS NOT NULL AND queen._has_tried(c) AND (h.head_offset > c.committed
-                OR (SELECT true FROM queen.log_open_messages m WHERE m.partition_id = h.id AND m.consumer_group = p_group LIMIT 1))
-            OR (SELECT true FROM queen.log_dlq d WHERE d.partition_id = h.id LIMIT 1)
-            OR (SELECT true FROM queen.log_cancellations x WHERE x.partition_id = h.id LIMIT 1)
+            r_filter.error IS NULL AND (r_head.head_stamp < r_filter.from_at) IS NOT TRUE
+            OR r_head.head_offset - r_head.log_start >= 1000
+            OR r_filter.error IS NOT NULL AND queen._has_tried(r_cursor) AND (r_head.head_offset > r_cursor.committed
+                OR (SELECT true FROM queen.log_open_messages m
+                    WHERE m.partition_id = r_head.id AND m.consumer_group = p_group LIMIT 1))
+            OR (SELECT true FROM queen.log_dlq d WHERE d.partition_id = r_head.id LIMIT 1)
+            OR (SELECT true FROM queen.log_cancellations x WHERE x.partition_id = r_head.id LIMIT 1)
             OR (SELECT true FROM queen.log_outcomes o
-                WHERE o.partition_id = h.id AND o.consumer_group = p_group AND o."offset" >= h.log_start
-                  AND (f.error IS NULL OR queen._error_contains(o.last_error, f.error)) AND (o.finished_at < f.from_at) IS NOT TRUE
+                WHERE o.partition_id = r_head.id AND o.consumer_group = p_group AND o."offset" >= r_head.log_start
+                  AND (r_filter.error IS NULL OR queen._error_contains(o.last_error, r_filter.error))
+                  AND (o.finished_at < r_filter.from_at) IS NOT TRUE
                 LIMIT 1))
-        OFFSET 0) e (may_match)
-    LEFT JOIN LATERAL (SELECT * FROM queen._last_payload_candidate(f, h, p_high)
-        WHERE e.may_match AND queen._filters_payloads(f) OFFSET 0) p ON true
+        OFFSET 0) quick_test (may_match)
+    LEFT JOIN LATERAL (SELECT * FROM queen._last_payload_candidate(r_filter, r_head, p_high)
+        WHERE quick_test.may_match AND queen._filters_payloads(r_filter) OFFSET 0) by_payload ON true
 $$;
 
 /*
@@ -61,13 +68,14 @@ $$;
  *
  * Bounds:    32 segments, or 32 KiB of payloads.
  */
-CREATE OR REPLACE FUNCTION queen._last_payload_candidate(f queen._job_filter, h queen.partition_head, p_high bigint)
+CREATE OR REPLACE FUNCTION queen._last_payload_candidate(r_filter queen._job_filter, r_head queen.partition_head, p_high bigint)
 RETURNS TABLE (at bigint, cost integer)
 LANGUAGE sql STABLE AS $$
-    SELECT greatest(s.at, CASE WHEN h.log_start > 0 OR h.removed_frames > 0 THEN (
+    SELECT greatest(s.at, CASE WHEN r_head.log_start > 0 OR r_head.removed_frames > 0 THEN (
             -- A dead letter keeps its payload when its message is deleted.
             SELECT d."offset" FROM queen.log_dlq d
-            WHERE d.partition_id = h.id AND d."offset" <= CASE WHEN h.removed_frames > 0 THEN p_high ELSE least(p_high, h.log_start - 1) END
+            WHERE d.partition_id = r_head.id
+              AND d."offset" <= CASE WHEN r_head.removed_frames > 0 THEN p_high ELSE least(p_high, r_head.log_start - 1) END
             ORDER BY d."offset" DESC LIMIT 1) END),
         s.cost
     FROM (SELECT) one
@@ -76,14 +84,14 @@ LANGUAGE sql STABLE AS $$
         FROM (
             SELECT y.*, y.n > 32 OR y.bytes_so_far > 32768
                 OR (SELECT true FROM (SELECT unnest(y.payloads)) u (payload)
-                    WHERE queen._payload_matches(f, h.queue_id::text, u.payload) LIMIT 1) AS may_match
+                    WHERE queen._payload_matches(r_filter, r_head.queue_id::text, u.payload) LIMIT 1) AS may_match
             FROM (
                 SELECT z.base_offset, z.end_offset, z.payloads, count(*) OVER w AS n, sum(z.bytes::integer) OVER w AS bytes_so_far
-                FROM queen.log_segments z WHERE z.partition_id = h.id AND z.base_offset BETWEEN h.log_start AND p_high
+                FROM queen.log_segments z WHERE z.partition_id = r_head.id AND z.base_offset BETWEEN r_head.log_start AND p_high
                 WINDOW w AS (ORDER BY z.base_offset DESC ROWS UNBOUNDED PRECEDING)
             ) y
             OFFSET 0
         ) x
-        WHERE x.may_match OR x.base_offset = h.log_start LIMIT 1
+        WHERE x.may_match OR x.base_offset = r_head.log_start LIMIT 1
     ) s ON true
 $$;

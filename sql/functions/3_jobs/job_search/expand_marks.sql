@@ -1,30 +1,36 @@
 -- Each function here replaces a mark of newest_marks.sql by the next part of its sequence and a mark for the rest, and
 -- tells what that has cost. A part has the mark's batch of rows, which grows, so a search without a match needs few steps.
 
-CREATE OR REPLACE FUNCTION queen._expand_mark(f queen._job_filter, m queen._job_mark, r_start queen._job_mark) RETURNS queen._expansion
+CREATE OR REPLACE FUNCTION queen._expand_mark(r_filter queen._job_filter, r_mark queen._job_mark, r_start queen._job_mark)
+RETURNS queen._expansion
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    m.batch := least(greatest(2 * m.batch, f.max_jobs), 2000);
-    RETURN CASE m.kind WHEN 'partitions' THEN queen._expand_partitions(f, m, r_start) WHEN 'messages' THEN queen._expand_messages(f, m)
-        WHEN 'arrivals' THEN queen._expand_arrivals(f, m) WHEN 'timers' THEN queen._expand_timers(f, m) ELSE queen._expand_letters(f, m) END;
+    r_mark.batch := least(greatest(2 * r_mark.batch, r_filter.max_jobs), 2000);
+    RETURN CASE r_mark.kind
+        WHEN 'partitions' THEN queen._expand_partitions(r_filter, r_mark, r_start)
+        WHEN 'messages' THEN queen._expand_messages(r_filter, r_mark)
+        WHEN 'arrivals' THEN queen._expand_arrivals(r_filter, r_mark)
+        WHEN 'timers' THEN queen._expand_timers(r_filter, r_mark)
+        ELSE queen._expand_letters(r_filter, r_mark) END;
 END $$;
 
-CREATE OR REPLACE FUNCTION queen._expand_partitions(f queen._job_filter, m queen._job_mark, r_start queen._job_mark)
+CREATE OR REPLACE FUNCTION queen._expand_partitions(r_filter queen._job_filter, r_mark queen._job_mark, r_start queen._job_mark)
 RETURNS queen._expansion
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    r_from queen.log_partitions := (SELECT p FROM queen.log_partitions p WHERE p.id = m.partition_id);
-    v_ids uuid[] := queen._partitions_before(m.queue_id, r_from, r_start.stamp, m.batch + 1);
-    r queen._expansion := CASE WHEN m.batch > 0 THEN queen._message_marks(f, m, v_ids[:m.batch], r_start) END;
+    r_from queen.log_partitions := (SELECT p FROM queen.log_partitions p WHERE p.id = r_mark.partition_id);
+    v_ids uuid[] := queen._partitions_before(r_mark.queue_id, r_from, r_start.stamp, r_mark.batch + 1);
+    r_expansion queen._expansion := CASE WHEN r_mark.batch > 0
+        THEN queen._message_marks(r_filter, r_mark, v_ids[:r_mark.batch], r_start) END;
 BEGIN
-    r.cost := 10 + coalesce(r.cost, 0);
-    m.partition_id := v_ids[m.batch + 1];
+    r_expansion.cost := 10 + coalesce(r_expansion.cost, 0);
+    r_mark.partition_id := v_ids[r_mark.batch + 1];
     -- If last_write_at is ahead of the head, a partition that follows in the index can have any time up to it.
-    r.marks := r.marks || ARRAY(
-        SELECT queen._mark(m, 'partitions', greatest(p.last_stamp, p.last_write_at),
+    r_expansion.marks := r_expansion.marks || ARRAY(
+        SELECT queen._mark(r_mark, 'partitions', greatest(p.last_stamp, p.last_write_at),
             CASE WHEN p.last_stamp > p.last_write_at THEN p.id ELSE queen._highest_id() END, p.last_offset)
-        FROM queen.log_partitions p WHERE p.id = m.partition_id);
-    RETURN r;
+        FROM queen.log_partitions p WHERE p.id = r_mark.partition_id);
+    RETURN r_expansion;
 END $$;
 
 -- Returns the settled partitions that have a message from p_until or earlier, the last written first, beginning at r_from.
@@ -42,92 +48,102 @@ BEGIN
         ORDER BY p.last_write_at DESC, p.last_stamp DESC, p.id DESC LIMIT p_limit);
 END $$;
 
-CREATE OR REPLACE FUNCTION queen._expand_messages(f queen._job_filter, m queen._job_mark) RETURNS queen._expansion
+CREATE OR REPLACE FUNCTION queen._expand_messages(r_filter queen._job_filter, r_mark queen._job_mark) RETURNS queen._expansion
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    h queen.partition_head := (SELECT x FROM queen.partition_head x WHERE x.id = m.id);
-    c queen.log_consumers := (SELECT x FROM queen.log_consumers x WHERE x.partition_id = m.id AND x.consumer_group = m.consumer_group);
-    v_states text[] := array_remove(f.states, 'scheduled');
-    r_window record := queen._next_window(f, v_states, h, c,
-        queen._possible_offsets(f, v_states, h, c) * queen._offsets(h.log_start, m.at), -1);
+    r_head queen.partition_head := (SELECT x FROM queen.partition_head x WHERE x.id = r_mark.id);
+    r_cursor queen.log_consumers := (
+        SELECT x FROM queen.log_consumers x WHERE x.partition_id = r_mark.id AND x.consumer_group = r_mark.consumer_group);
+    v_states text[] := array_remove(r_filter.states, 'scheduled');
+    r_window record := queen._next_window(r_filter, v_states, r_head, r_cursor,
+        queen._possible_offsets(r_filter, v_states, r_head, r_cursor) * queen._offsets(r_head.log_start, r_mark.at), -1);
     r_found record;
     v_next bigint;
-    r queen._expansion;
+    r_expansion queen._expansion;
 BEGIN
-    r.cost := 10 + r_window.cost;
+    r_expansion.cost := 10 + r_window.cost;
     IF r_window.low IS NULL THEN
-        RETURN r;
+        RETURN r_expansion;
     END IF;
-    r_found := queen._window_jobs(f, v_states, h, c, m.consumer_group, r_window.low, r_window.high, -1, p_late => false);
+    r_found := queen._window_jobs(r_filter, v_states, r_head, r_cursor, r_mark.consumer_group,
+        r_window.low, r_window.high, -1, p_late => false);
     v_next := coalesce(r_found.next_offset, upper(r_window.rest) - 1);
-    m.partition_id := h.id;
-    r.marks := ARRAY(
-        SELECT queen._mark(m, 'job', s.created_at, h.id, o.at, u.state)
-        FROM unnest(r_found.states, r_found.offsets) u (state, offsets)
-        CROSS JOIN LATERAL (SELECT * FROM queen._segments_between(h.id, lower(u.offsets), upper(u.offsets) - 1) OFFSET 0) s
-        CROSS JOIN LATERAL queen._each_offset(u.offsets * queen._offsets(s.base_offset, s.end_offset)) o
-        WHERE (u.state IN ('pending', 'running', 'retrying') AND s.created_at < f.from_at) IS NOT TRUE
+    r_mark.partition_id := r_head.id;
+    r_expansion.marks := ARRAY(
+        SELECT queen._mark(r_mark, 'job', segment.created_at, r_head.id, message.at, by_state.state)
+        FROM unnest(r_found.states, r_found.offsets) by_state (state, offsets)
+        CROSS JOIN LATERAL (
+            SELECT * FROM queen._segments_between(r_head.id, lower(by_state.offsets), upper(by_state.offsets) - 1) OFFSET 0) segment
+        CROSS JOIN LATERAL queen._each_offset(by_state.offsets * queen._offsets(segment.base_offset, segment.end_offset)) message
+        WHERE (by_state.state IN ('pending', 'running', 'retrying') AND segment.created_at < r_filter.from_at) IS NOT TRUE
         UNION ALL
-        SELECT queen._mark(m, 'messages', s.created_at, h.id, v_next) FROM queen._segment_at(h.id, v_next) s);
-    RETURN r;
+        SELECT queen._mark(r_mark, 'messages', segment.created_at, r_head.id, v_next)
+        FROM queen._segment_at(r_head.id, v_next) segment);
+    RETURN r_expansion;
 END $$;
 
-CREATE OR REPLACE FUNCTION queen._expand_timers(f queen._job_filter, m queen._job_mark) RETURNS queen._expansion
+CREATE OR REPLACE FUNCTION queen._expand_timers(r_filter queen._job_filter, r_mark queen._job_mark) RETURNS queen._expansion
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    t queen.log_timers;
-    r queen._expansion := ROW('{}', 0);
+    r_timer queen.log_timers;
+    r_expansion queen._expansion := ROW('{}', 0);
 BEGIN
     -- A loop, because large payloads end the batch early.
-    FOR t IN
+    FOR r_timer IN
         SELECT * FROM queen.log_timers x
-        WHERE x.tenant_id = f.tenant_id AND x.queue = m.queue AND x.attempts >= 0
-          AND (x.tenant_id, x.queue, x.updated_at, x.message_id) <= (f.tenant_id, m.queue, m.stamp, m.id) AND x.updated_at <= m.stamp
-        ORDER BY x.updated_at DESC, x.message_id DESC LIMIT m.batch + 1
+        WHERE x.tenant_id = r_filter.tenant_id AND x.queue = r_mark.queue AND x.attempts >= 0
+          AND (x.tenant_id, x.queue, x.updated_at, x.message_id) <= (r_filter.tenant_id, r_mark.queue, r_mark.stamp, r_mark.id)
+          AND x.updated_at <= r_mark.stamp
+        ORDER BY x.updated_at DESC, x.message_id DESC LIMIT r_mark.batch + 1
     LOOP
-        IF r.cost >= 4 * m.batch THEN
-            r.marks := r.marks || queen._mark(m, 'timers', t.updated_at, t.message_id, 0);
+        IF r_expansion.cost >= 4 * r_mark.batch THEN
+            r_expansion.marks := r_expansion.marks || queen._mark(r_mark, 'timers', r_timer.updated_at, r_timer.message_id, 0);
             EXIT;
-        ELSIF queen._timer_matches(f, t) AND NOT queen._has_timer_expired(t) THEN
-            m.timer_key := t.timer_key;
-            r.marks := r.marks || queen._mark(m, 'job', t.updated_at, t.message_id, 0, 'scheduled');
+        ELSIF queen._timer_matches(r_filter, r_timer) AND NOT queen._has_timer_expired(r_timer) THEN
+            r_mark.timer_key := r_timer.timer_key;
+            r_expansion.marks := r_expansion.marks
+                || queen._mark(r_mark, 'job', r_timer.updated_at, r_timer.message_id, 0, 'scheduled');
         END IF;
-        r.cost := r.cost + 4 + octet_length(t.payload) / 500;
+        r_expansion.cost := r_expansion.cost + 4 + octet_length(r_timer.payload) / 500;
     END LOOP;
-    RETURN r;
+    RETURN r_expansion;
 END $$;
 
-CREATE OR REPLACE FUNCTION queen._expand_letters(f queen._job_filter, m queen._job_mark) RETURNS queen._expansion
+CREATE OR REPLACE FUNCTION queen._expand_letters(r_filter queen._job_filter, r_mark queen._job_mark) RETURNS queen._expansion
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    d record;
-    r queen._expansion := ROW('{}', 0);
+    r_letter record;
+    r_expansion queen._expansion := ROW('{}', 0);
 BEGIN
     -- A loop, because large payloads end the batch early.
-    FOR d IN
+    FOR r_letter IN
         SELECT l.id, l.failed_at, l.partition_id, l."offset" AS at, octet_length(l.payload) AS bytes,
-            (SELECT h FROM queen.partition_head h WHERE h.id = l.partition_id AND l.consumer_group = m.consumer_group) AS head
-        FROM queen._letters_before(m.queue_id, m.stamp, m.id, m.batch + 1) l
+            (SELECT h FROM queen.partition_head h WHERE h.id = l.partition_id AND l.consumer_group = r_mark.consumer_group) AS head
+        FROM queen._letters_before(r_mark.queue_id, r_mark.stamp, r_mark.id, r_mark.batch + 1) l
     LOOP
-        IF r.cost >= m.batch THEN
-            r.marks := r.marks || queen._mark(m, 'letters', d.failed_at, d.id, d.at);
+        IF r_expansion.cost >= r_mark.batch THEN
+            r_expansion.marks := r_expansion.marks || queen._mark(r_mark, 'letters', r_letter.failed_at, r_letter.id, r_letter.at);
             EXIT;
         END IF;
-        r.cost := r.cost + 1;
-        CONTINUE WHEN ((d.head).queue_id = m.queue_id AND d.at BETWEEN 0 AND (d.head).log_start - 1) IS NOT TRUE
-            OR (d.head).name <> f.partition;
-        r.cost := r.cost + 10 + coalesce(d.bytes, 0) / 500;
+        r_expansion.cost := r_expansion.cost + 1;
+        CONTINUE WHEN ((r_letter.head).queue_id = r_mark.queue_id
+            AND r_letter.at BETWEEN 0 AND (r_letter.head).log_start - 1) IS NOT TRUE
+            OR (r_letter.head).name <> r_filter.partition;
+        r_expansion.cost := r_expansion.cost + 10 + coalesce(r_letter.bytes, 0) / 500;
         -- After a seek, a message can have several dead letters, but it is one job.
         CONTINUE WHEN EXISTS (
-            SELECT FROM queen.log_dlq x WHERE x.partition_id = d.partition_id AND x."offset" = d.at AND x.consumer_group = m.consumer_group
-              AND ((x.failed_at, x.id) > (d.failed_at, d.id)) IS TRUE);
-        IF NOT isempty((queen._window_jobs(f, '{dead_letter}', d.head, c => NULL, p_group => m.consumer_group, p_low => d.at,
-            p_high => d.at, p_step => -1, p_late => false)).offsets[1]) THEN
-            m.partition_id := d.partition_id;
-            r.marks := r.marks || queen._mark(m, 'job', d.failed_at, d.id, d.at, 'dead_letter');
+            SELECT FROM queen.log_dlq x
+            WHERE x.partition_id = r_letter.partition_id AND x."offset" = r_letter.at AND x.consumer_group = r_mark.consumer_group
+              AND ((x.failed_at, x.id) > (r_letter.failed_at, r_letter.id)) IS TRUE);
+        IF NOT isempty((queen._window_jobs(r_filter, '{dead_letter}', r_letter.head, r_cursor => NULL,
+            p_group => r_mark.consumer_group, p_low => r_letter.at, p_high => r_letter.at, p_direction => -1,
+            p_late => false)).offsets[1]) THEN
+            r_mark.partition_id := r_letter.partition_id;
+            r_expansion.marks := r_expansion.marks
+                || queen._mark(r_mark, 'job', r_letter.failed_at, r_letter.id, r_letter.at, 'dead_letter');
         END IF;
     END LOOP;
-    RETURN r;
+    RETURN r_expansion;
 END $$;
 
 -- Returns the dead letters of a queue from a position on, the newest first. The function is inlined.

@@ -19,9 +19,9 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_group text := queen._group_or_default(p_group, p_queue, p_tenant_id);
     v_phase integer := CASE WHEN p_state IN ('pending', 'running', 'retrying') THEN 2 ELSE 3 END;
-    f queen._job_filter;
+    r_filter queen._job_filter;
     r_after record;
-    r queen._job_run := queen._job_position(v_phase, p_queue, v_group);
+    r_position queen._job_run := queen._job_position(v_phase, p_queue, v_group);
     v_runs queen._job_run[];
 BEGIN
     PERFORM queen._jobs_queue(p_queue, v_group, p_tenant_id);
@@ -29,14 +29,14 @@ BEGIN
         PERFORM queen._raise('QN400', 'state must be pending, running, retrying, dead_letter, canceled or completed', 'state');
     END IF;
     r_after := queen._parse_page(p_state, ARRAY[p_state], p_limit, p_after);
-    r.name := coalesce(r_after.name, '');
-    r.at := r_after.rank;
-    f := queen._parse_job_filter(queen._tenant(p_tenant_id), '{}', ARRAY[p_state]);
-    f.queue := p_queue;
-    f.consumer_group := v_group;
-    f.partition := p_partition;
-    v_runs := queen._listed_runs(f, r, p_limit);
-    r := v_runs[cardinality(v_runs)];
+    r_position.name := coalesce(r_after.name, '');
+    r_position.at := r_after.rank;
+    r_filter := queen._parse_job_filter(queen._tenant(p_tenant_id), '{}', ARRAY[p_state]);
+    r_filter.queue := p_queue;
+    r_filter.consumer_group := v_group;
+    r_filter.partition := p_partition;
+    v_runs := queen._listed_runs(r_filter, r_position, p_limit);
+    r_position := v_runs[cardinality(v_runs)];
     RETURN json_build_object(
         'jobs', ARRAY(
             SELECT listed.job FROM unnest(v_runs) u
@@ -47,10 +47,10 @@ BEGIN
                 SELECT o.at, l.job
                 FROM (SELECT x AS part FROM queen.log_partitions x WHERE x.id = u.partition_id AND u.state IS NOT NULL OFFSET 0) p
                 CROSS JOIN LATERAL queen._each_offset(u.offsets) o
-                CROSS JOIN LATERAL queen._listed_job(p_queue, p.part, o.at, v_group, f.as_of) l (job)) listed (at, job)
+                CROSS JOIN LATERAL queen._listed_job(p_queue, p.part, o.at, v_group, r_filter.as_of) l (job)) listed (at, job)
             ORDER BY queen._sorted_name(u.name, CASE WHEN u.partition_id IS NULL THEN listed.job ->> 'partition' END) COLLATE "C",
                 CASE WHEN v_phase = 3 THEN -listed.at ELSE listed.at END),
-        'next', CASE WHEN r.state IS NULL AND r.name IS NOT NULL THEN queen._page_cursor(p_state, r.at, r.name, '') END);
+        'next', CASE WHEN r_position.state IS NULL AND r_position.name IS NOT NULL THEN queen._page_cursor(p_state, r_position.at, r_position.name, '') END);
 END $$;
 COMMENT ON FUNCTION queen.list_jobs_v1(text, text, text, text, integer, text, uuid) IS
 'Lists the jobs of a queue that have a state in a consumer group, by default as in count_jobs_v1, without their '
@@ -68,34 +68,36 @@ CREATE OR REPLACE FUNCTION queen._listed_job(
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     r_segment record;
-    r queen.job_row_v2 := queen._message_status(r_part, p_offset, p_group, p_now);
-    v_end timestamptz := CASE WHEN r.state IN ('running', 'canceling') THEN p_now WHEN r.state <> 'canceled' THEN r.finished_at END;
+    r_status queen.job_row_v2 := queen._message_status(r_part, p_offset, p_group, p_now);
+    v_end timestamptz := CASE WHEN r_status.state IN ('running', 'canceling') THEN p_now
+        WHEN r_status.state <> 'canceled' THEN r_status.finished_at END;
     v_is_postponed boolean := false;
 BEGIN
     SELECT s.created_at, s.only_group INTO r_segment FROM queen._segment_at(r_part.id, p_offset) s
     WHERE p_offset >= r_part.log_start;
     -- The status may name the newer dead letter of a message that has replaced this one.
-    r.transaction_id := coalesce((
+    r_status.transaction_id := coalesce((
         SELECT d.transaction_id FROM queen.log_dlq d
-        WHERE d.partition_id = r_part.id AND d."offset" = p_offset AND d.consumer_group = p_group AND r.dead_letter_id IS NOT NULL LIMIT 1),
+        WHERE d.partition_id = r_part.id AND d."offset" = p_offset AND d.consumer_group = p_group
+          AND r_status.dead_letter_id IS NOT NULL LIMIT 1),
         CASE WHEN (r_segment.only_group <> p_group) IS NOT TRUE THEN queen._id_at(r_part.id, r_part.log_start, p_offset) END);
-    IF (r.transaction_id <> '') IS NOT TRUE THEN
+    IF (r_status.transaction_id <> '') IS NOT TRUE THEN
         RETURN;
-    ELSIF r.state = 'retrying' THEN
+    ELSIF r_status.state = 'retrying' THEN
         SELECT queen._is_postponed(c.retry_at, c.lease_acquired_at, c.last_error_at, p_now) INTO v_is_postponed
         FROM queen._job_delivery(r_part.id, p_group, p_offset) c;
     END IF;
     -- Without a subquery, this expression is prepared once for a whole page.
     RETURN NEXT json_build_object(
-        'reference', queen._encode_reference(p_queue, r_part.name, r.transaction_id, p_offset,
-            p_deliver_at => NULL), 'state', queen._job_word(r.state),
+        'reference', queen._encode_reference(p_queue, r_part.name, r_status.transaction_id, p_offset,
+            p_deliver_at => NULL), 'state', queen._job_word(r_status.state),
         'queue', p_queue, 'partition', r_part.name, 'partitionId', r_part.id,
-        'transactionId', queen._job_id(r.transaction_id, r_part.id, p_group, r.state, p_offset),
+        'transactionId', queen._job_id(r_status.transaction_id, r_part.id, p_group, r_status.state, p_offset),
         'postponed', v_is_postponed,
-        'offset', p_offset, 'consumerGroup', p_group, 'attempts', r.attempts, 'lastError', queen._clip_error(r.last_error, 1000),
-        'worker', r.worker, 'runAt', queen._utc_ms(r.run_at), 'limited', r.limited, 'deadLetterId', r.dead_letter_id,
-        'startedAt', queen._utc_ms(r.started_at), 'finishedAt', queen._utc_ms(r.finished_at), 'replacedBy', r.replaced_by,
-        'expired', r.expired IS TRUE, 'expiresAt', queen._utc_ms(r.expires_at), 'createdAt', queen._utc_ms(r_segment.created_at),
-        'parent', queen._job_headers(r_part.id, p_group, r.state, p_offset)::json ->> 'regent-parent',
-        'durationMs', CASE WHEN r.started_at <= v_end THEN round(extract(epoch FROM v_end - r.started_at) * 1000) END);
+        'offset', p_offset, 'consumerGroup', p_group, 'attempts', r_status.attempts, 'lastError', queen._clip_error(r_status.last_error, 1000),
+        'worker', r_status.worker, 'runAt', queen._utc_ms(r_status.run_at), 'limited', r_status.limited, 'deadLetterId', r_status.dead_letter_id,
+        'startedAt', queen._utc_ms(r_status.started_at), 'finishedAt', queen._utc_ms(r_status.finished_at), 'replacedBy', r_status.replaced_by,
+        'expired', r_status.expired IS TRUE, 'expiresAt', queen._utc_ms(r_status.expires_at), 'createdAt', queen._utc_ms(r_segment.created_at),
+        'parent', queen._job_headers(r_part.id, p_group, r_status.state, p_offset)::json ->> 'regent-parent',
+        'durationMs', CASE WHEN r_status.started_at <= v_end THEN round(extract(epoch FROM v_end - r_status.started_at) * 1000) END);
 END $$;

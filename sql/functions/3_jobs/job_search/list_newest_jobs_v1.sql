@@ -23,48 +23,50 @@ COMMENT ON FUNCTION queen.list_newest_jobs_v1(jsonb, integer, text, uuid) IS
 'Lists the jobs that search_jobs_v1 finds, in descending order of createdAt. Dead letters whose messages retention has '
 'deleted come last, the latest failure first. Pass the result''s next as p_after until it is null.';
 
-CREATE OR REPLACE FUNCTION queen._newest_jobs(f queen._job_filter, p_limit integer, p_after text) RETURNS json
+CREATE OR REPLACE FUNCTION queen._newest_jobs(r_filter queen._job_filter, p_limit integer, p_after text) RETURNS json
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    r_start queen._job_mark := queen._parse_mark(p_limit, p_after, f.to_at);
-    v_marks queen._job_mark[] := queen._first_marks(f, r_start);
+    r_start queen._job_mark := queen._parse_mark(p_limit, p_after, r_filter.to_at);
+    v_marks queen._job_mark[] := queen._first_marks(r_filter, r_start);
     v_jobs queen._job_mark[] := '{}';
-    m queen._job_mark;
+    r_mark queen._job_mark;
     v_taken integer;
     v_new queen._job_mark[];
     r_next queen._expansion;
 BEGIN
-    f.purpose := 'list';
-    f.reads_payloads := true;
-    f.budget := 50000;
+    r_filter.purpose := 'list';
+    r_filter.reads_payloads := true;
+    r_filter.budget := 50000;
     LOOP
-        m := v_marks[1];
-        EXIT WHEN m.kind IS NULL;
-        IF m.kind = 'job' THEN
+        r_mark := v_marks[1];
+        EXIT WHEN r_mark.kind IS NULL;
+        IF r_mark.kind = 'job' THEN
             EXIT WHEN cardinality(v_jobs) = p_limit;
-            v_jobs := v_jobs || m;
+            v_jobs := v_jobs || r_mark;
             v_marks := v_marks[2:];
             CONTINUE;
         END IF;
-        EXIT WHEN m.kind = 'rest' OR f.budget <= 0 AND queen._is_beyond(m, r_start);
-        f.max_jobs := p_limit + 1 - cardinality(v_jobs);
+        EXIT WHEN r_mark.kind = 'rest' OR r_filter.budget <= 0 AND queen._is_beyond(r_mark, r_start);
+        r_filter.max_jobs := p_limit + 1 - cardinality(v_jobs);
         v_taken := 0;
         v_new := '{}';
         -- A round expands a share of the marks, so that sorting them afterward costs less than it did.
-        FOREACH m IN ARRAY v_marks[:1 + cardinality(v_marks) / 20] LOOP
-            EXIT WHEN m.kind = 'rest' OR f.budget <= 0 AND v_taken > 0;
+        FOREACH r_mark IN ARRAY v_marks[:1 + cardinality(v_marks) / 20] LOOP
+            EXIT WHEN r_mark.kind = 'rest' OR r_filter.budget <= 0 AND v_taken > 0;
             v_taken := v_taken + 1;
-            r_next := CASE WHEN m.kind = 'job' THEN ROW(ARRAY[m], 0)::queen._expansion ELSE queen._expand_mark(f, m, r_start) END;
+            r_next := CASE WHEN r_mark.kind = 'job' THEN ROW(ARRAY[r_mark], 0)::queen._expansion
+                ELSE queen._expand_mark(r_filter, r_mark, r_start) END;
             v_new := v_new || r_next.marks;
             -- A page must first pass the partitions that were written after its start. If that used up its budget, a
             -- search would be quadratic in the keys. It adds to the budget instead, so that each page gets further.
-            f.budget := f.budget + r_next.cost * CASE WHEN queen._is_beyond(m, r_start) THEN -1 ELSE 2 END;
+            r_filter.budget := r_filter.budget + r_next.cost * CASE WHEN queen._is_beyond(r_mark, r_start) THEN -1 ELSE 2 END;
         END LOOP;
-        v_marks := queen._merge_marks(v_marks[v_taken + 1:] || v_new, r_start, f.max_jobs);
+        v_marks := queen._merge_marks(v_marks[v_taken + 1:] || v_new, r_start, r_filter.max_jobs);
     END LOOP;
-    RETURN json_build_object('jobs', queen._marked_jobs(f, v_jobs), 'notes', queen._filter_notes(f, v_jobs <> '{}'),
-        'next', CASE WHEN m.kind IS NOT NULL
-            THEN queen._page_cursor('newest', m.at, m.id::text, json_build_array(m.is_stored, m.stamp, m.consumer_group)::text) END);
+    RETURN json_build_object('jobs', queen._marked_jobs(r_filter, v_jobs), 'notes', queen._filter_notes(r_filter, v_jobs <> '{}'),
+        'next', CASE WHEN r_mark.kind IS NOT NULL
+            THEN queen._page_cursor('newest', r_mark.at, r_mark.id::text,
+                json_build_array(r_mark.is_stored, r_mark.stamp, r_mark.consumer_group)::text) END);
 END $$;
 
 -- Returns the position of a cursor, or without one a position before all jobs that were enqueued until p_to. Raises QN400 as _parse_page.
@@ -72,29 +74,31 @@ CREATE OR REPLACE FUNCTION queen._parse_mark(p_limit integer, p_after text, p_to
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     r_page record := queen._parse_page('newest', '{newest}', p_limit, p_after);
-    m queen._job_mark;
+    r_mark queen._job_mark;
 BEGIN
-    m.is_stored := coalesce((r_page.subname::json ->> 0)::boolean, true);
-    m.stamp := coalesce((r_page.subname::json ->> 1)::timestamptz, p_to, 'infinity');
-    m.id := coalesce(r_page.name::uuid, queen._highest_id());
-    m.at := coalesce(r_page.rank, upper(queen._all_positions()));
-    m.consumer_group := r_page.subname::json ->> 2;
-    RETURN m;
+    r_mark.is_stored := coalesce((r_page.subname::json ->> 0)::boolean, true);
+    r_mark.stamp := coalesce((r_page.subname::json ->> 1)::timestamptz, p_to, 'infinity');
+    r_mark.id := coalesce(r_page.name::uuid, queen._highest_id());
+    r_mark.at := coalesce(r_page.rank, upper(queen._all_positions()));
+    r_mark.consumer_group := r_page.subname::json ->> 2;
+    RETURN r_mark;
 EXCEPTION WHEN data_exception OR statement_too_complex THEN
     PERFORM queen._raise('QN400', 'after is not a cursor of this list and sort order', 'after');
     RETURN NULL;
 END $$;
 
 -- Returns the elements of a list for marks of jobs. It groups them into runs, so that a segment is read once.
-CREATE OR REPLACE FUNCTION queen._marked_jobs(f queen._job_filter, p_jobs queen._job_mark[]) RETURNS jsonb[]
+CREATE OR REPLACE FUNCTION queen._marked_jobs(r_filter queen._job_filter, p_jobs queen._job_mark[]) RETURNS jsonb[]
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN ARRAY(
-        SELECT j.job
+        SELECT listed_job.job
         FROM (
-            SELECT u.queue, u.consumer_group, u.partition_id, u.timer_key, u.state, range_agg(queen._just(u.at)) AS offsets,
-                array_agg(u.at) AS listed, array_agg(u.ordinality) AS places
-            FROM unnest(p_jobs) WITH ORDINALITY u GROUP BY 1, 2, 3, 4, 5
-        ) r, queen._found_jobs(f, r.queue, r.consumer_group, r.partition_id, r.timer_key, r.state, r.offsets) j
-        ORDER BY r.places[coalesce(array_position(r.listed, j.at), 1)]);
+            SELECT mark.queue, mark.consumer_group, mark.partition_id, mark.timer_key,
+                mark.state, range_agg(queen._just(mark.at)) AS offsets,
+                array_agg(mark.at) AS listed, array_agg(mark.ordinality) AS places
+            FROM unnest(p_jobs) WITH ORDINALITY mark GROUP BY 1, 2, 3, 4, 5
+        ) run,
+            queen._found_jobs(r_filter, run.queue, run.consumer_group, run.partition_id, run.timer_key, run.state, run.offsets) listed_job
+        ORDER BY run.places[coalesce(array_position(run.listed, listed_job.at), 1)]);
 END $$;

@@ -20,7 +20,7 @@ DECLARE
     v_found text[];
     v_done uuid[] := '{}';
     v_at bigint;
-    r record;
+    r_candidate record;
 BEGIN
     IF coalesce(p_transaction_id, '') = '' THEN
         PERFORM queen._raise('QN400', 'transactionId must not be empty', 'transactionId');
@@ -34,7 +34,7 @@ BEGIN
     <<ways>>
     FOR v_way IN 1..3 LOOP
         CONTINUE WHEN v_way = 2 AND v_time IS NULL;
-        FOR r IN
+        FOR r_candidate IN
             -- Most partitions of a queue with keys are small, and ruling them out here costs far less than a call.
             SELECT q.name AS queue, p.part, p.n, CASE
                 WHEN v_way = 1 AND (
@@ -46,11 +46,13 @@ BEGIN
                     OR v_way > 1 AND (p.part).txns_start <= (p.part).log_start THEN false
                 ELSE NOT (p.part).settled OR (p.part).last_offset - (p.part).log_start >= 100 OR (
                     SELECT true FROM queen.log_segments s
-                    CROSS JOIN LATERAL queen._offsets_of_id(s.base_offset, s.end_offset, s.id_base, s.transaction_ids, s.offsets, p_transaction_id)
+                    CROSS JOIN LATERAL queen._offsets_of_id(s.base_offset, s.end_offset, s.id_base,
+                        s.transaction_ids, s.offsets, p_transaction_id)
                     WHERE s.partition_id = (p.part).id AND s.base_offset >= (p.part).log_start LIMIT 1)
                 END AS may_have_it
             FROM (
-                SELECT x.id, x.name FROM queen.queues x WHERE x.tenant_id = v_tenant AND x.deleted_at IS NULL AND (p_queue IS NULL OR x.name = p_queue)
+                SELECT x.id, x.name FROM queen.queues x
+                WHERE x.tenant_id = v_tenant AND x.deleted_at IS NULL AND (p_queue IS NULL OR x.name = p_queue)
                 ORDER BY x.records_completions DESC, x.name OFFSET 0) q
             CROSS JOIN LATERAL (
                 (SELECT x AS part, row_number() OVER (ORDER BY x.last_write_at DESC) AS n FROM queen.log_partitions x WHERE x.queue_id = q.id
@@ -64,17 +66,21 @@ BEGIN
                 v_is_partial := true;
                 EXIT ways;
             END IF;
-            v_is_partial := v_is_partial OR r.n = c_partitions;
-            CONTINUE WHEN r.may_have_it IS NOT TRUE OR (r.part).id = ANY (v_done);
+            v_is_partial := v_is_partial OR r_candidate.n = c_partitions;
+            CONTINUE WHEN r_candidate.may_have_it IS NOT TRUE OR (r_candidate.part).id = ANY (v_done);
             v_at := CASE
-                WHEN v_way = 1 THEN coalesce(queen._find_hashed((r.part).id, (r.part).log_start, p_transaction_id), queen._find_failed((r.part).id, p_transaction_id, p_offset => NULL, p_stored => '(,)'))
-                WHEN v_way = 3 THEN queen._scan_for_id(r.part, p_transaction_id, p_from => NULL, p_stored => '(,)',
-                    p_below => (r.part).txns_start, p_segments => 5000)
-                ELSE queen._scan_for_id(r.part, p_transaction_id, v_time, '(,)', (r.part).txns_start, 100) END;
-            v_is_partial := v_is_partial OR v_way = 3 AND v_at IS NULL AND (r.part).txns_start - (r.part).log_start > 5000;
+                WHEN v_way = 1
+                    THEN coalesce(queen._find_hashed((r_candidate.part).id, (r_candidate.part).log_start, p_transaction_id),
+                        queen._find_failed((r_candidate.part).id, p_transaction_id, p_offset => NULL, p_stored => '(,)'))
+                WHEN v_way = 3 THEN queen._scan_for_id(r_candidate.part, p_transaction_id, p_from => NULL, p_stored => '(,)',
+                    p_below => (r_candidate.part).txns_start, p_segments => 5000)
+                ELSE queen._scan_for_id(r_candidate.part, p_transaction_id, v_time, '(,)', (r_candidate.part).txns_start, 100) END;
+            v_is_partial := v_is_partial
+                OR v_way = 3 AND v_at IS NULL AND (r_candidate.part).txns_start - (r_candidate.part).log_start > 5000;
             CONTINUE WHEN v_at IS NULL;
-            v_done := v_done || (r.part).id;
-            v_found := v_found || queen._encode_reference(r.queue, (r.part).name, p_transaction_id, nullif(v_at, -1), p_deliver_at => NULL);
+            v_done := v_done || (r_candidate.part).id;
+            v_found := v_found || queen._encode_reference(r_candidate.queue, (r_candidate.part).name,
+                p_transaction_id, nullif(v_at, -1), p_deliver_at => NULL);
         END LOOP;
         EXIT WHEN v_time IS NOT NULL AND v_found <> '{}';
     END LOOP;

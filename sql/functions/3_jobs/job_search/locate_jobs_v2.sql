@@ -5,13 +5,13 @@ CREATE OR REPLACE FUNCTION queen.locate_jobs_v2(
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
-    r record;
+    r_found record;
 BEGIN
     IF coalesce(p_transaction_id, '') = '' THEN
         PERFORM queen._raise('QN400', 'transactionId must not be empty', 'transactionId');
     END IF;
-    r := queen._search_partitions(queen._tenant(p_tenant_id), p_queue, p_transaction_id, p_keys => NULL, p_after => p_after);
-    RETURN json_build_object('references', r.refs, 'partial', r.next IS NOT NULL, 'next', r.next);
+    r_found := queen._search_partitions(queen._tenant(p_tenant_id), p_queue, p_transaction_id, p_keys => NULL, p_after => p_after);
+    RETURN json_build_object('references', r_found.refs, 'partial', r_found.next IS NOT NULL, 'next', r_found.next);
 END $$;
 COMMENT ON FUNCTION queen.locate_jobs_v2(text, text, text, uuid) IS
 'Continues a partial search of locate_jobs_v1 through all partitions. Pass the result''s next as p_after until it is null. '
@@ -33,39 +33,42 @@ DECLARE
     c_window CONSTANT integer := 1000;
     r_from record := queen._parse_page('places', '{places}', 1, p_after);
     v_budget bigint := 200000;
-    q record;
-    r record;
+    r_queue record;
+    r_window record;
 BEGIN
     refs := '{}';
-    FOR q IN
+    FOR r_queue IN
         SELECT x.id, x.name, CASE WHEN x.name = r_from.name THEN r_from.subname ELSE '' END AS first FROM queen.queues x
         WHERE x.tenant_id = p_tenant_id AND x.deleted_at IS NULL AND x.name >= greatest(p_queue, r_from.name COLLATE "C", '') ORDER BY x.name
     LOOP
-        EXIT WHEN q.name <> p_queue;
-        FOR r IN
-            SELECT p.name, w.low, least(b.last - w.low + 1, c_window) AS offsets, m.id, m.at
-            FROM queen.log_partitions p
+        EXIT WHEN r_queue.name <> p_queue;
+        FOR r_window IN
+            SELECT part.name, slice.low, least(bounds.last - slice.low + 1, c_window) AS offsets, message.id, message.at
+            FROM queen.log_partitions part
             CROSS JOIN LATERAL (
-                SELECT greatest(p.log_start, CASE WHEN p.name = q.first THEN r_from.rank END) AS first,
+                SELECT greatest(part.log_start, CASE WHEN part.name = r_queue.first THEN r_from.rank END) AS first,
                     -- The deduplication index has the later ids, but reading a few messages is faster than asking it.
-                    CASE WHEN p_id IS NOT NULL AND h.head_offset - p.log_start >= 100 THEN least(p.txns_start - 1, h.head_offset) ELSE h.head_offset END AS last,
+                    CASE WHEN p_id IS NOT NULL AND h.head_offset - part.log_start >= 100
+                        THEN least(part.txns_start - 1, h.head_offset) ELSE h.head_offset END AS last,
                     h.head_offset
-                FROM queen.partition_head h WHERE h.id = p.id OFFSET 0) b
-            CROSS JOIN LATERAL (SELECT generate_series(b.first, greatest(b.first, b.last), c_window)) w (low)
+                FROM queen.partition_head h WHERE h.id = part.id OFFSET 0) bounds
+            CROSS JOIN LATERAL (SELECT generate_series(bounds.first, greatest(bounds.first, bounds.last), c_window)) slice (low)
             LEFT JOIN LATERAL (
-                SELECT * FROM queen._messages_with(p.id, p.log_start, p_id, p_keys, w.low, least(w.low + c_window - 1, b.last),
-                    w.low = b.first, w.low = b.first AND b.last < b.head_offset) x
-                ORDER BY x.at DESC LIMIT 1) m ON true
-            WHERE p.queue_id = q.id AND p.name >= q.first
-            ORDER BY p.name
+                SELECT * FROM queen._messages_with(part.id, part.log_start, p_id, p_keys, slice.low,
+                    least(slice.low + c_window - 1, bounds.last),
+                    slice.low = bounds.first, slice.low = bounds.first AND bounds.last < bounds.head_offset) x
+                ORDER BY x.at DESC LIMIT 1) message ON true
+            WHERE part.queue_id = r_queue.id AND part.name >= r_queue.first
+            ORDER BY part.name
         LOOP
             IF v_budget <= 0 OR cardinality(refs) >= 20 THEN
-                next := queen._page_cursor('places', r.low, q.name, r.name);
+                next := queen._page_cursor('places', r_window.low, r_queue.name, r_window.name);
                 RETURN;
             END IF;
-            v_budget := v_budget - greatest(r.offsets, 10);
-            IF r.at IS NOT NULL THEN
-                refs := refs || queen._encode_reference(q.name, r.name, r.id, nullif(r.at, -1), p_deliver_at => NULL);
+            v_budget := v_budget - greatest(r_window.offsets, 10);
+            IF r_window.at IS NOT NULL THEN
+                refs := refs || queen._encode_reference(r_queue.name, r_window.name, r_window.id,
+                    nullif(r_window.at, -1), p_deliver_at => NULL);
             END IF;
         END LOOP;
     END LOOP;
@@ -80,7 +83,8 @@ LANGUAGE sql STABLE AS $$
     SELECT m.at, coalesce(p_id, queen._id_at(p_partition_id, p_log_start, m.at))
     FROM queen._segments_between(p_partition_id, p_low, p_high) s
     CROSS JOIN LATERAL (
-        SELECT i.at FROM queen._offsets_of_id(s.base_offset, s.end_offset, s.id_base, s.transaction_ids, s.offsets, p_id) i WHERE p_id IS NOT NULL
+        SELECT i.at FROM queen._offsets_of_id(s.base_offset, s.end_offset, s.id_base, s.transaction_ids, s.offsets, p_id) i
+        WHERE p_id IS NOT NULL
         UNION ALL
         SELECT coalesce(s.offsets[u.place], s.base_offset + u.place - 1) FROM unnest(s.headers) WITH ORDINALITY u (headers, place)
         WHERE p_id IS NULL AND queen._unique_key(u.headers) = ANY (p_keys)) m

@@ -22,7 +22,7 @@ LANGUAGE plpgsql AS $$
 DECLARE
     v_filter jsonb := p_filter OPERATOR(pg_catalog.||) '{"strict": true}'::pg_catalog.jsonb;
     v_step json;
-    r record;
+    r_step record;
     v_next text;
     v_reason text;
     v_notes text[];
@@ -44,19 +44,19 @@ BEGIN
         IF NOT p_dry_run THEN
             COMMIT;
         END IF;
-        SELECT * INTO r FROM pg_catalog.json_to_record(v_step)
+        SELECT * INTO r_step FROM pg_catalog.json_to_record(v_step)
             s (matched bigint, changed bigint, canceling bigint, kept bigint, reason pg_catalog.text, next pg_catalog.text,
                 notes pg_catalog.text[]);
         -- A step that finds nothing explains why, which would mislead if an earlier one has found jobs.
         IF matched OPERATOR(pg_catalog.=) 0 THEN
-            v_notes := r.notes;
+            v_notes := r_step.notes;
         END IF;
-        matched := matched OPERATOR(pg_catalog.+) r.matched;
-        changed := changed OPERATOR(pg_catalog.+) r.changed;
-        canceling := canceling OPERATOR(pg_catalog.+) r.canceling;
-        kept := kept OPERATOR(pg_catalog.+) r.kept;
-        v_reason := coalesce(v_reason, r.reason);
-        v_next := r.next;
+        matched := matched OPERATOR(pg_catalog.+) r_step.matched;
+        changed := changed OPERATOR(pg_catalog.+) r_step.changed;
+        canceling := canceling OPERATOR(pg_catalog.+) r_step.canceling;
+        kept := kept OPERATOR(pg_catalog.+) r_step.kept;
+        v_reason := coalesce(v_reason, r_step.reason);
+        v_next := r_step.next;
         EXIT WHEN v_next IS NULL;
         IF pg_catalog.clock_timestamp() OPERATOR(pg_catalog.>=) v_notice_at THEN
             RAISE NOTICE 'so far: % matched, % changed', matched, changed;

@@ -11,30 +11,32 @@ LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     c_finished CONSTANT text[] := '{dead_letter,canceled,completed}';
-    f queen._job_filter := queen._parse_query(p_tenant_id, p_filter);
+    r_filter queen._job_filter := queen._parse_query(p_tenant_id, p_filter);
     r_from queen._job_run := (queen._parse_job_cursor('counts', p_after)).start;
     v_totaled text[]; -- the states that count_jobs_v1 can count, which passes over partitions whose jobs have all completed
     v_counts jsonb;
     v_totals json;
     v_next text;
 BEGIN
-    IF r_from.phase < 3 AND num_nonnulls(f.partition, f.consumer_group, f.error, f.from_at, f.to_at) = 0 AND NOT f.reads_payloads
-       AND EXISTS (SELECT FROM queen._named_queue(f.tenant_id, f.queue) q WHERE queen._task_group(q.id) IS NOT NULL) THEN
-        v_totaled := nullif(ARRAY(SELECT unnest(f.states) INTERSECT SELECT unnest(c_finished)), '{}');
-        f.states := ARRAY(SELECT unnest(f.states) EXCEPT SELECT unnest(c_finished));
+    IF r_from.phase < 3 AND num_nonnulls(r_filter.partition, r_filter.consumer_group, r_filter.error,
+        r_filter.from_at, r_filter.to_at) = 0 AND NOT r_filter.reads_payloads
+       AND EXISTS (SELECT FROM queen._named_queue(r_filter.tenant_id, r_filter.queue) q
+           WHERE queen._task_group(q.id) IS NOT NULL) THEN
+        v_totaled := nullif(ARRAY(SELECT unnest(r_filter.states) INTERSECT SELECT unnest(c_finished)), '{}');
+        r_filter.states := ARRAY(SELECT unnest(r_filter.states) EXCEPT SELECT unnest(c_finished));
     END IF;
-    f.purpose := 'list';
-    f.budget := 500000;
-    f.max_jobs := 100000000;
+    r_filter.purpose := 'list';
+    r_filter.budget := 500000;
+    r_filter.max_jobs := 100000000;
     SELECT coalesce(jsonb_object_agg(g.state, g.jobs - g.postponed) FILTER (WHERE g.state IS NOT NULL), '{}')
         || jsonb_build_object('postponed', coalesce(sum(g.postponed), 0)), min(g.next)
     INTO v_counts, v_next
     FROM (
-        SELECT s.state, sum(s.jobs) AS jobs, sum(queen._count_postponed(f, s)) AS postponed,
+        SELECT s.state, sum(s.jobs) AS jobs, sum(queen._count_postponed(r_filter, s)) AS postponed,
             min(queen._job_cursor('counts', s, p_before => NULL)) FILTER (WHERE s.state IS NULL) AS next
-        FROM queen._select_jobs(f, r_from) s GROUP BY s.state) g;
+        FROM queen._select_jobs(r_filter, r_from) s GROUP BY s.state) g;
     IF v_totaled IS NOT NULL AND v_next IS NULL THEN
-        v_totals := queen.count_jobs_v1(f.queue, p_group => NULL, p_tenant_id => p_tenant_id, p_max_partitions => 10000);
+        v_totals := queen.count_jobs_v1(r_filter.queue, p_group => NULL, p_tenant_id => p_tenant_id, p_max_partitions => 10000);
         IF v_totals -> 'partial' IS NULL THEN
             v_counts := v_counts || (SELECT jsonb_object_agg(s, v_totals -> s) FROM unnest(v_totaled) s);
         ELSE

@@ -72,7 +72,7 @@ DECLARE
     r_after record := queen._parse_page('dlq', '{dlq}', 1, p_after);
     v_bytes bigint := 0;
     v_record json;
-    r record;
+    r_letter record;
 BEGIN
     IF r_filter.queue IS NOT NULL THEN -- an empty export of a misspelled queue would pass for a backup
         PERFORM queen._find_queue(r_filter.queue, p_tenant_id);
@@ -80,14 +80,14 @@ BEGIN
     PERFORM queen._check_error_filter(p_tenant_id, r_filter.queue, r_filter.error);
     records := '{}';
     -- A loop, so that no payload is read after the page is full.
-    FOR r IN
+    FOR r_letter IN
         SELECT b.id, b.failed_at
         FROM queen._dead_letter_page(r_filter, 500, p_newest_first => false,
             p_after_failed_at => r_after.name::timestamptz, p_after_id => r_after.subname::uuid) b
     LOOP
-        v_record := queen._exported_dead_letter(r.id);
+        v_record := queen._exported_dead_letter(r_letter.id);
         records := records || v_record;
-        next := queen._page_cursor('dlq', 0, queen._utc(r.failed_at), r.id::text);
+        next := queen._page_cursor('dlq', 0, queen._utc(r_letter.failed_at), r_letter.id::text);
         v_bytes := v_bytes + octet_length(v_record::text);
         EXIT WHEN v_bytes > c_max_bytes;
     END LOOP;
@@ -109,45 +109,48 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._export_jobs(p_tenant_id uuid, p_filter jsonb, p_after text, OUT records json[], OUT next text)
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    f queen._job_filter := queen._parse_job_filter(p_tenant_id, p_filter,
+    r_filter queen._job_filter := queen._parse_job_filter(p_tenant_id, p_filter,
         '{scheduled,pending,running,retrying,dead_letter,canceled,completed}');
     v_runs queen._job_run[];
 BEGIN
-    PERFORM queen._refuse_encrypted_filter(f);
-    f.purpose := 'export';
-    f.reads_payloads := true;
-    f.returns_payloads := true;
-    f.max_jobs := 500;
-    f.budget := 10000;
-    v_runs := ARRAY(SELECT s FROM queen._select_jobs(f, (queen._parse_job_cursor('job export', p_after)).start) s);
+    PERFORM queen._refuse_encrypted_filter(r_filter);
+    r_filter.purpose := 'export';
+    r_filter.reads_payloads := true;
+    r_filter.returns_payloads := true;
+    r_filter.max_jobs := 500;
+    r_filter.budget := 10000;
+    v_runs := ARRAY(SELECT s FROM queen._select_jobs(r_filter, (queen._parse_job_cursor('job export', p_after)).start) s);
     records := ARRAY(
         SELECT queen._exported_job(j.job)::json
-        FROM unnest(v_runs) u, queen._found_jobs(f, u.queue, u.consumer_group, u.partition_id, u.name, u.state, u.offsets) j
-        ORDER BY u.phase, u.queue COLLATE "C", u.consumer_group COLLATE "C", queen._sorted_name(u.name, j.job ->> 'partition') COLLATE "C", j.at);
+        FROM unnest(v_runs) u, queen._found_jobs(r_filter, u.queue, u.consumer_group, u.partition_id, u.name, u.state, u.offsets) j
+        ORDER BY u.phase, u.queue COLLATE "C", u.consumer_group COLLATE "C",
+            queen._sorted_name(u.name, j.job ->> 'partition') COLLATE "C", j.at);
     IF v_runs[cardinality(v_runs)].state IS NULL THEN
         next := queen._job_cursor('job export', v_runs[cardinality(v_runs)], p_before => NULL);
     END IF;
 END $$;
 
 -- Adds to an element of a list what only its timer, dead letter or message has.
-CREATE OR REPLACE FUNCTION queen._exported_job(j jsonb) RETURNS jsonb
+CREATE OR REPLACE FUNCTION queen._exported_job(p_job jsonb) RETURNS jsonb
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    v_offset bigint := (j ->> 'offset')::bigint;
-    v_headers text := j ->> 'headers';
-    r record;
+    v_offset bigint := (p_job ->> 'offset')::bigint;
+    v_headers text := p_job ->> 'headers';
+    r_letter record;
     v_key text;
 BEGIN
-    SELECT d.key, d.error, d.stack INTO r FROM queen.log_dlq d WHERE d.id = (j ->> 'deadLetterId')::uuid AND d."offset" = v_offset;
+    SELECT d.key, d.error, d.stack INTO r_letter FROM queen.log_dlq d
+    WHERE d.id = (p_job ->> 'deadLetterId')::uuid AND d."offset" = v_offset;
     IF FOUND THEN
-        v_key := r.key;
-    ELSIF j ->> 'state' = 'scheduled' THEN
+        v_key := r_letter.key;
+    ELSIF p_job ->> 'state' = 'scheduled' THEN
         v_key := queen._message_key(v_headers);
         v_headers := queen._fired_headers(v_headers);
     ELSE
-        SELECT s.keys[queen._frame_position(s, v_offset)] INTO v_key FROM queen._segment_at((j ->> 'partitionId')::uuid, v_offset) s;
+        SELECT s.keys[queen._frame_position(s, v_offset)] INTO v_key
+        FROM queen._segment_at((p_job ->> 'partitionId')::uuid, v_offset) s;
     END IF;
-    RETURN j - '{envelope,payloadPreview,lastError}'::text[] || jsonb_build_object('key', v_key, 'headers', v_headers::jsonb,
-        'errorMessage', coalesce(r.error, j ->> 'lastError'), 'stack', r.stack,
-        'state', CASE WHEN j ? 'postponed' THEN 'postponed' ELSE j ->> 'state' END);
+    RETURN p_job - '{envelope,payloadPreview,lastError}'::text[] || jsonb_build_object('key', v_key, 'headers', v_headers::jsonb,
+        'errorMessage', coalesce(r_letter.error, p_job ->> 'lastError'), 'stack', r_letter.stack,
+        'state', CASE WHEN p_job ? 'postponed' THEN 'postponed' ELSE p_job ->> 'state' END);
 END $$;

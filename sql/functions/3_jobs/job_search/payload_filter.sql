@@ -7,9 +7,9 @@
 -- path with "django": true, and its names are the parameters that args fills. The definitions describe the tasks
 -- that a filter does not.
 
-CREATE OR REPLACE FUNCTION queen._filters_payloads(f queen._job_filter) RETURNS boolean
+CREATE OR REPLACE FUNCTION queen._filters_payloads(r_filter queen._job_filter) RETURNS boolean
 LANGUAGE sql IMMUTABLE AS $$
-    SELECT num_nonnulls(f.django_task, f.payload_text, f.payload_match) > 0
+    SELECT num_nonnulls(r_filter.django_task, r_filter.payload_text, r_filter.payload_match) > 0
 $$;
 
 -- Returns the dotted path in the payload of a Django task, or NULL for any other payload.
@@ -29,9 +29,9 @@ LANGUAGE sql IMMUTABLE AS $$
     SELECT right(p_queue, 11) = '.on_failure' OR right(p_queue, 10) = '.on_cancel'
 $$;
 
-CREATE OR REPLACE FUNCTION queen._skips_hook(f queen._job_filter, p_queue text) RETURNS boolean
+CREATE OR REPLACE FUNCTION queen._skips_hook(r_filter queen._job_filter, p_queue text) RETURNS boolean
 LANGUAGE sql IMMUTABLE AS $$
-    SELECT (f.spares_hooks IS TRUE OR f.is_strict AND f.django_task IS NOT NULL) AND queen._is_hook(p_queue)
+    SELECT (r_filter.spares_hooks IS TRUE OR r_filter.is_strict AND r_filter.django_task IS NOT NULL) AND queen._is_hook(p_queue)
 $$;
 
 -- Reports whether a stored payload is encrypted. The function is inlined.
@@ -42,35 +42,38 @@ $$;
 
 -- Applies a filter to a payload in a queue, which is given by its name or id. An encrypted or lost payload matches no
 -- condition. The function is inlined.
-CREATE OR REPLACE FUNCTION queen._payload_matches(f queen._job_filter, p_queue text, p_payload text) RETURNS boolean
+CREATE OR REPLACE FUNCTION queen._payload_matches(r_filter queen._job_filter, p_queue text, p_payload text) RETURNS boolean
 LANGUAGE sql IMMUTABLE AS $$
-    SELECT CASE WHEN NOT queen._filters_payloads(f) THEN true
-        WHEN f.is_strict AND queen._is_envelope(p_payload)
-            THEN queen._refuse_encrypted(f, 'that of a job from before encryption was turned off')
-        WHEN p_payload IS NULL OR strpos(p_payload, f.payload_text) = 0 THEN false
-        WHEN f.django_task IS NOT NULL AND queen._django_task(p_payload) IS DISTINCT FROM f.django_task THEN false
-        WHEN f.payload_match IS NOT NULL AND CASE WHEN f.parameters IS NULL THEN queen._searchable(p_payload) @> f.payload_match
-            ELSE queen._arguments_match(f.parameters, f.payload_match, p_queue, p_payload) END IS NOT TRUE THEN false
+    SELECT CASE WHEN NOT queen._filters_payloads(r_filter) THEN true
+        WHEN r_filter.is_strict AND queen._is_envelope(p_payload)
+            THEN queen._refuse_encrypted(r_filter, 'that of a job from before encryption was turned off')
+        WHEN p_payload IS NULL OR strpos(p_payload, r_filter.payload_text) = 0 THEN false
+        WHEN r_filter.django_task IS NOT NULL AND queen._django_task(p_payload) IS DISTINCT FROM r_filter.django_task THEN false
+        WHEN r_filter.payload_match IS NOT NULL AND CASE WHEN r_filter.parameters IS NULL
+            THEN queen._searchable(p_payload) @> r_filter.payload_match
+            ELSE queen._arguments_match(r_filter.parameters, r_filter.payload_match, p_queue, p_payload) END IS NOT TRUE THEN false
         ELSE NOT queen._is_envelope(p_payload) END
 $$;
 
 -- Returns an encrypted queue that a filter includes, or NULL. It scans the tenant's queues if the filter names none.
-CREATE OR REPLACE FUNCTION queen._encrypted_queue(f queen._job_filter) RETURNS text
+CREATE OR REPLACE FUNCTION queen._encrypted_queue(r_filter queen._job_filter) RETURNS text
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    IF f.queue IS NOT NULL THEN
-        RETURN (SELECT f.queue FROM queen._named_queue(f.tenant_id, f.queue) q WHERE q.encryption_enabled);
+    IF r_filter.queue IS NOT NULL THEN
+        RETURN (SELECT r_filter.queue FROM queen._named_queue(r_filter.tenant_id, r_filter.queue) q WHERE q.encryption_enabled);
     END IF;
     RETURN (
         SELECT min(q.name) FROM queen.queues q
-        WHERE q.tenant_id = f.tenant_id AND q.deleted_at IS NULL AND q.encryption_enabled AND (q.kind = 'task' OR NOT f.is_strict));
+        WHERE q.tenant_id = r_filter.tenant_id AND q.deleted_at IS NULL AND q.encryption_enabled
+          AND (q.kind = 'task' OR NOT r_filter.is_strict));
 END $$;
 
 -- Always raises QN400. It is IMMUTABLE so that _payload_matches can be inlined.
-CREATE OR REPLACE FUNCTION queen._refuse_encrypted(f queen._job_filter, p_example text) RETURNS boolean
+CREATE OR REPLACE FUNCTION queen._refuse_encrypted(r_filter queen._job_filter, p_example text) RETURNS boolean
 LANGUAGE plpgsql IMMUTABLE AS $$
 DECLARE
-    v_member text := CASE WHEN f.payload_match IS NOT NULL THEN 'match' WHEN f.payload_text IS NOT NULL THEN 'text' ELSE 'task' END;
+    v_member text := CASE WHEN r_filter.payload_match IS NOT NULL THEN 'match'
+        WHEN r_filter.payload_text IS NOT NULL THEN 'text' ELSE 'task' END;
 BEGIN
     PERFORM queen._raise('QN400', format('%s cannot be applied, because the database cannot read encrypted payloads, such as %s',
         v_member, p_example), v_member);
@@ -95,22 +98,23 @@ END $$;
 
 -- Returns the tasks whose definitions have parameters, as _parse_parameters does, or NULL. A definition has only the keys of
 -- its defaults, so a default gets its value from the match if they are equal. Any other is null, unless the match is.
-CREATE OR REPLACE FUNCTION queen._defined_parameters(f queen._job_filter) RETURNS jsonb
+CREATE OR REPLACE FUNCTION queen._defined_parameters(r_filter queen._job_filter) RETURNS jsonb
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_tasks jsonb;
 BEGIN
-    IF f.queue IS NOT NULL THEN
-        v_tasks := jsonb_strip_nulls(jsonb_build_object(f.queue, queen._job_rules(f.tenant_id, f.queue) -> 'parameters'));
+    IF r_filter.queue IS NOT NULL THEN
+        v_tasks := jsonb_strip_nulls(jsonb_build_object(r_filter.queue,
+            queen._job_rules(r_filter.tenant_id, r_filter.queue) -> 'parameters'));
     ELSE
         SELECT jsonb_object_agg(d.queue, d.definition #> '{jobs,parameters}') INTO v_tasks FROM queen.queue_definitions d
-        WHERE d.tenant_id = f.tenant_id AND d.definition -> 'jobs' ? 'parameters';
+        WHERE d.tenant_id = r_filter.tenant_id AND d.definition -> 'jobs' ? 'parameters';
     END IF;
-    RETURN queen._parse_parameters(f.tenant_id, (
+    RETURN queen._parse_parameters(r_filter.tenant_id, (
         SELECT jsonb_object_agg(t.key, t.value || jsonb_build_object('defaults', (
             SELECT coalesce(jsonb_object_agg(d.key, CASE
-                WHEN queen._payload_key((f.payload_match -> d.key)::text) = d.value THEN f.payload_match -> d.key
-                WHEN 'null' IN (f.payload_match -> d.key, f.payload_match) THEN 'false' END), '{}')
+                WHEN queen._payload_key((r_filter.payload_match -> d.key)::text) = d.value THEN r_filter.payload_match -> d.key
+                WHEN 'null' IN (r_filter.payload_match -> d.key, r_filter.payload_match) THEN 'false' END), '{}')
             FROM jsonb_each_text(t.value -> 'defaults') d)))
         FROM jsonb_each(v_tasks) t));
 END $$;

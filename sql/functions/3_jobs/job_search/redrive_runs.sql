@@ -4,10 +4,10 @@
  *
  * Locks:     the partitions, of which it waits only for the first; then as _move_dead_letters and _rewind.
  */
-CREATE OR REPLACE FUNCTION queen._redrive_runs(f queen._job_filter, p_runs queen._job_run[]) RETURNS queen._job_changes
+CREATE OR REPLACE FUNCTION queen._redrive_runs(r_filter queen._job_filter, p_runs queen._job_run[]) RETURNS queen._job_changes
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r queen._job_changes;
+    r_changes queen._job_changes;
     r_queue queen.queues;
     v_destinations uuid[];
     r_letters record;
@@ -15,25 +15,25 @@ DECLARE
 BEGIN
     PERFORM queen._require_push_unpaused();
     v_destinations := queen._lock_destinations(p_runs);
-    r.runs := cardinality(v_destinations);
+    r_changes.runs := cardinality(v_destinations);
     SELECT * INTO r_queue FROM queen.queues q WHERE q.id = p_runs[1].queue_id;
     SELECT array_agg(d.id) AS ids, array_agg(v_destinations[u.ordinality]) AS destinations
     INTO r_letters
-    FROM unnest(p_runs[:r.runs]) WITH ORDINALITY u CROSS JOIN LATERAL queen._letters_of_run(f, p_runs[u.ordinality]) d
+    FROM unnest(p_runs[:r_changes.runs]) WITH ORDINALITY u CROSS JOIN LATERAL queen._letters_of_run(r_filter, p_runs[u.ordinality]) d
     WHERE r_queue.deleted_at IS NULL;
-    IF f.from_step IS NULL THEN
+    IF r_filter.from_step IS NULL THEN
         v_results := ARRAY(
             SELECT x FROM queen._move_dead_letters(r_queue, r_letters.ids, r_letters.destinations, p_only_group => true,
-                p_sealed_payload => NULL, p_include_caught => f.includes_caught) x);
+                p_sealed_payload => NULL, p_include_caught => r_filter.includes_caught) x);
     ELSE
         v_results := ARRAY(
-            SELECT queen._rewind_dead_letter(f, r_queue, l.id, l.destination)
+            SELECT queen._rewind_dead_letter(r_filter, r_queue, l.id, l.destination)
             FROM unnest(r_letters.ids, r_letters.destinations) l (id, destination));
     END IF;
     SELECT count(*) FILTER (WHERE x.result = 'moved'), count(*) FILTER (WHERE x.result NOT IN ('moved', 'gone')),
         (array_remove(array_agg(x.error), NULL))[1]
-    INTO r.changed, r.kept, r.reason FROM unnest(v_results) x;
-    RETURN r;
+    INTO r_changes.changed, r_changes.kept, r_changes.reason FROM unnest(v_results) x;
+    RETURN r_changes;
 END $$;
 
 /*
@@ -64,50 +64,52 @@ BEGIN
 END $$;
 
 -- Returns in order the dead letters of a run. After a seek, a message can have several, but it is one job. The function is inlined.
-CREATE OR REPLACE FUNCTION queen._letters_of_run(f queen._job_filter, r queen._job_run) RETURNS TABLE (id uuid, headers text)
+CREATE OR REPLACE FUNCTION queen._letters_of_run(r_filter queen._job_filter, r_run queen._job_run)
+RETURNS TABLE (id uuid, headers text)
 LANGUAGE sql STABLE AS $$
     SELECT DISTINCT ON (x."offset") x.id, x.headers
     FROM (
         SELECT y.id, y.headers, y."offset", y.failed_at FROM queen.log_dlq y
-        WHERE y.partition_id = r.partition_id AND y."offset" >= lower(r.offsets) AND y."offset" < upper(r.offsets)
-          AND y."offset" <@ r.offsets AND y.consumer_group = r.consumer_group OFFSET 0) x
-    WHERE x.failed_at < f.arrived_before
+        WHERE y.partition_id = r_run.partition_id AND y."offset" >= lower(r_run.offsets) AND y."offset" < upper(r_run.offsets)
+          AND y."offset" <@ r_run.offsets AND y.consumer_group = r_run.consumer_group OFFSET 0) x
+    WHERE x.failed_at < r_filter.arrived_before
     ORDER BY x."offset", x.failed_at DESC
 $$;
 
 -- Returns the entries that a redrive by filters forgets when it rewinds a job, or NULL if it leaves the job.
-CREATE OR REPLACE FUNCTION queen._entries_to_rewind(d queen.log_dlq, p_from_step text) RETURNS queen.job_journal[]
+CREATE OR REPLACE FUNCTION queen._entries_to_rewind(r_letter queen.log_dlq, p_from_step text) RETURNS queen.job_journal[]
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    k queen._journal_key := queen._journal_of(d.partition_id, d."offset");
+    r_journal queen._journal_key := queen._journal_of(r_letter.partition_id, r_letter."offset");
 BEGIN
-    IF queen._rewind_error(d, p_from_step) IS NOT NULL THEN
+    IF queen._rewind_error(r_letter, p_from_step) IS NOT NULL THEN
         RETURN NULL;
     END IF;
-    RETURN queen._entries_to_forget(k.partition_id, k."offset", p_from_step);
+    RETURN queen._entries_to_forget(r_journal.partition_id, r_journal."offset", p_from_step);
 END $$;
 
 /*
- * Redrives a dead letter, and rewinds its job to f.from_step.
+ * Redrives a dead letter, and rewinds its job to r_filter.from_step.
  *
  * Locks:     the caller holds the destination. As _move_dead_letters and _rewind.
  */
-CREATE OR REPLACE FUNCTION queen._rewind_dead_letter(f queen._job_filter, r_queue queen.queues, p_id uuid, p_destination uuid)
+CREATE OR REPLACE FUNCTION queen._rewind_dead_letter(r_filter queen._job_filter, r_queue queen.queues, p_id uuid, p_destination uuid)
 RETURNS queen.replay_row
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    d queen.log_dlq := (SELECT x FROM queen.log_dlq x WHERE x.id = p_id);
+    r_letter queen.log_dlq := (SELECT x FROM queen.log_dlq x WHERE x.id = p_id);
     -- The move forgets the marked entries, among which the chosen one can be.
-    v_forgotten queen.job_journal[] := queen._entries_to_rewind(d, f.from_step);
-    j queen.job_row_v2;
-    r queen.replay_row;
+    v_forgotten queen.job_journal[] := queen._entries_to_rewind(r_letter, r_filter.from_step);
+    r_status queen.job_row_v2;
+    r_result queen.replay_row;
 BEGIN
-    SELECT * INTO j FROM queen._message_jobs(d.partition_id, d."offset", d.transaction_id, d.consumer_group, clock_timestamp())
+    SELECT * INTO r_status FROM queen._message_jobs(r_letter.partition_id, r_letter."offset",
+        r_letter.transaction_id, r_letter.consumer_group, clock_timestamp())
     WHERE v_forgotten IS NOT NULL;
-    SELECT * INTO r FROM queen._move_dead_letters(r_queue, ARRAY[p_id], ARRAY[p_destination], p_only_group => true,
-        p_sealed_payload => NULL, p_include_caught => f.includes_caught, p_from_step => f.from_step);
-    IF r.result = 'moved' THEN
-        PERFORM queen._rewind(j, v_forgotten);
+    SELECT * INTO r_result FROM queen._move_dead_letters(r_queue, ARRAY[p_id], ARRAY[p_destination], p_only_group => true,
+        p_sealed_payload => NULL, p_include_caught => r_filter.includes_caught, p_from_step => r_filter.from_step);
+    IF r_result.result = 'moved' THEN
+        PERFORM queen._rewind(r_status, v_forgotten);
     END IF;
-    RETURN r;
+    RETURN r_result;
 END $$;

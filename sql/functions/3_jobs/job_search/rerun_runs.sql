@@ -5,66 +5,68 @@
  * Locks:     the unique keys of the new jobs, their timers, and then their partitions; see _store_jobs.
  * Raises:    55P03 if a key of one_run_per has got a newer job meanwhile.
  */
-CREATE OR REPLACE FUNCTION queen._rerun_runs(f queen._job_filter, p_runs queen._job_run[]) RETURNS queen._job_changes
+CREATE OR REPLACE FUNCTION queen._rerun_runs(r_filter queen._job_filter, p_runs queen._job_run[]) RETURNS queen._job_changes
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_queue queen.queues := (SELECT q FROM queen.queues q WHERE q.id = p_runs[1].queue_id);
-    v_rules jsonb := coalesce(queen._job_rules(f.tenant_id, r_queue.name), '{}') - 'parameters'; -- a stored call keeps its form
+    -- A stored call keeps its form.
+    v_rules jsonb := coalesce(queen._job_rules(r_filter.tenant_id, r_queue.name), '{}') - 'parameters';
     v_runs_latest boolean := queen._conflates(r_queue.id, p_runs[1].consumer_group);
-    r queen._job_changes;
+    r_changes queen._job_changes;
     r_jobs record;
     v_is_overtaken boolean;
 BEGIN
     PERFORM queen._require_push_unpaused();
-    r.runs := cardinality(p_runs);
+    r_changes.runs := cardinality(p_runs);
     SELECT array_agg(j.payload) FILTER (WHERE j.problem IS NULL) AS payloads,
         jsonb_agg(j.options) FILTER (WHERE j.problem IS NULL) AS options,
         array_agg(j.replaces) FILTER (WHERE j.problem IS NULL) AS replaced, count(j.problem) AS kept, min(j.problem) AS reason
     INTO r_jobs
     FROM (
-        SELECT m.payload, o.options, l.replaces, CASE
-            WHEN l.replaces < h.head_offset THEN 'its task has one_run_per, and its key has a newer job'
-            WHEN v_rules ? 'needsPartition' AND NOT o.options ? 'partition' THEN 'it is older than the key of its task'
-            WHEN NOT o.options ? 'uniqueKey'
-                AND (v_rules ? 'needsUniqueKey' OR v_rules -> 'unique' = 'true' AND queen._is_envelope(m.payload))
+        SELECT message.payload, rerun.options, latest.replaces, CASE
+            WHEN latest.replaces < head.head_offset THEN 'its task has one_run_per, and its key has a newer job'
+            WHEN v_rules ? 'needsPartition' AND NOT rerun.options ? 'partition' THEN 'it is older than the key of its task'
+            WHEN NOT rerun.options ? 'uniqueKey'
+                AND (v_rules ? 'needsUniqueKey' OR v_rules -> 'unique' = 'true' AND queen._is_envelope(message.payload))
                 THEN 'it is older than the unique key of its task'
-            WHEN r_queue.encryption_enabled AND NOT queen._is_envelope(m.payload)
+            WHEN r_queue.encryption_enabled AND NOT queen._is_envelope(message.payload)
                 THEN 'it is older than the encryption of its task' END AS problem
-        FROM unnest(p_runs) WITH ORDINALITY u
-        CROSS JOIN LATERAL (SELECT * FROM queen.partition_head x WHERE x.id = u.partition_id OFFSET 0) h
-        CROSS JOIN LATERAL queen._stored_messages(h.id, u.offsets * queen._offsets(h.log_start, h.head_offset)) m
-        CROSS JOIN LATERAL (SELECT queen._rerun_options(u.name, m.headers) OFFSET 0) o (options)
-        CROSS JOIN LATERAL (SELECT CASE WHEN v_runs_latest AND o.options ? 'partition' THEN m.at END) l (replaces)
-        ORDER BY u.ordinality, m.at
+        FROM unnest(p_runs) WITH ORDINALITY run
+        CROSS JOIN LATERAL (SELECT * FROM queen.partition_head x WHERE x.id = run.partition_id OFFSET 0) head
+        CROSS JOIN LATERAL queen._stored_messages(head.id, run.offsets * queen._offsets(head.log_start, head.head_offset)) message
+        CROSS JOIN LATERAL (SELECT queen._rerun_options(run.name, message.headers) OFFSET 0) rerun (options)
+        CROSS JOIN LATERAL (SELECT CASE WHEN v_runs_latest AND rerun.options ? 'partition' THEN message.at END) latest (replaces)
+        ORDER BY run.ordinality, message.at
     ) j;
-    r.kept := r_jobs.kept;
-    r.reason := r_jobs.reason;
+    r_changes.kept := r_jobs.kept;
+    r_changes.reason := r_jobs.reason;
     IF r_jobs.payloads IS NULL THEN
-        RETURN r;
+        RETURN r_changes;
     END IF;
     SELECT count(*) FILTER (WHERE NOT j.duplicate),
         bool_or(NOT j.duplicate AND (queen._parse_reference(j.reference))."offset" > r_jobs.replaced[j.item + 1] + 1)
-    INTO r.changed, v_is_overtaken
-    FROM queen._store_jobs(f.tenant_id, r_queue.name, queen._parse_jobs(r_jobs.payloads, r_jobs.options, v_rules, 5000),
+    INTO r_changes.changed, v_is_overtaken
+    FROM queen._store_jobs(r_filter.tenant_id, r_queue.name, queen._parse_jobs(r_jobs.payloads, r_jobs.options, v_rules, 5000),
         nullif(r_queue.encryption_enabled, false), p_producer_sub => NULL) j;
     IF v_is_overtaken THEN -- the old request would replace the new one
         RAISE lock_not_available USING MESSAGE = 'a key has got a newer job during the step; repeat the step';
     END IF;
-    RETURN r;
+    RETURN r_changes;
 END $$;
 
 -- Returns the run of one job in the filter's queue, or none unless it has completed and is still stored. Raises as _job_status.
-CREATE OR REPLACE FUNCTION queen._completed_run(f queen._job_filter, p_reference text) RETURNS queen._job_run[]
+CREATE OR REPLACE FUNCTION queen._completed_run(r_filter queen._job_filter, p_reference text) RETURNS queen._job_run[]
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    r_job queen.job_row_v2 := queen._job_status(f.tenant_id, p_reference, p_group => NULL);
-    r queen._job_run;
+    r_job queen.job_row_v2 := queen._job_status(r_filter.tenant_id, p_reference, p_group => NULL);
+    r_run queen._job_run;
 BEGIN
     SELECT 3, r_job.queue, r_job.consumer_group, r_job.partition, h.queue_id, h.id, r_job.state, int8multirange(queen._just(r_job."offset")), 1
-    INTO r.phase, r.queue, r.consumer_group, r.name, r.queue_id, r.partition_id, r.state, r.offsets, r.jobs
+    INTO r_run.phase, r_run.queue, r_run.consumer_group, r_run.name, r_run.queue_id,
+        r_run.partition_id, r_run.state, r_run.offsets, r_run.jobs
     FROM queen.partition_head h
-    WHERE h.id = r_job.partition_id AND h.log_start <= r_job."offset" AND r_job.state = 'completed' AND r_job.queue = f.queue;
-    RETURN CASE WHEN FOUND THEN ARRAY[r] ELSE '{}' END;
+    WHERE h.id = r_job.partition_id AND h.log_start <= r_job."offset" AND r_job.state = 'completed' AND r_job.queue = r_filter.queue;
+    RETURN CASE WHEN FOUND THEN ARRAY[r_run] ELSE '{}' END;
 END $$;
 
 -- Returns the options with which a stored job is enqueued again. The omitted headers describe only its first message.

@@ -21,13 +21,15 @@ LANGUAGE sql IMMUTABLE AS $$
 $$;
 
 -- Returns the state of an arrival if it matches a filter, and otherwise NULL. The function is inlined.
-CREATE OR REPLACE FUNCTION queen._matching_state(f queen._job_filter, p_states text[], r_arrival queen.arrivals, p_group text) RETURNS text
+CREATE OR REPLACE FUNCTION queen._matching_state(
+    r_filter queen._job_filter, p_states text[], r_arrival queen.arrivals, p_group text
+) RETURNS text
 LANGUAGE sql STABLE AS $$
-    SELECT CASE WHEN queen._arrival_state(r_arrival, p_group) = ANY (p_states) AND f.error IS NULL
-        AND (coalesce(r_arrival.key, 'Default') <> f.partition) IS NOT TRUE
-        AND (queen._arrival_time(r_arrival, p_group) < f.from_at
-            OR queen._arrival_time(r_arrival, p_group) >= least(f.to_at, f.arrived_before)) IS NOT TRUE
-        AND queen._payload_matches(f, r_arrival.queue_id::text, r_arrival.payload)
+    SELECT CASE WHEN queen._arrival_state(r_arrival, p_group) = ANY (p_states) AND r_filter.error IS NULL
+        AND (coalesce(r_arrival.key, 'Default') <> r_filter.partition) IS NOT TRUE
+        AND (queen._arrival_time(r_arrival, p_group) < r_filter.from_at
+            OR queen._arrival_time(r_arrival, p_group) >= least(r_filter.to_at, r_filter.arrived_before)) IS NOT TRUE
+        AND queen._payload_matches(r_filter, r_arrival.queue_id::text, r_arrival.payload)
         THEN queen._arrival_state(r_arrival, p_group) END
 $$;
 
@@ -35,7 +37,8 @@ $$;
  * The part of _select_jobs for the arrivals of a position's queue and group. The last row is a position, without a name if they
  * have ended.
  */
-CREATE OR REPLACE FUNCTION queen._select_arrivals(f queen._job_filter, p_states text[], r_from queen._job_run) RETURNS SETOF queen._job_run
+CREATE OR REPLACE FUNCTION queen._select_arrivals(r_filter queen._job_filter, p_states text[], r_from queen._job_run)
+RETURNS SETOF queen._job_run
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     r_arrival record;
@@ -46,10 +49,11 @@ DECLARE
 BEGIN
     -- A loop, because the budget can end it.
     FOR r_arrival IN
-        SELECT a.position, octet_length(a.payload) AS bytes, queen._matching_state(f, p_states, a, r_from.consumer_group) AS state
+        SELECT a.position, octet_length(a.payload) AS bytes,
+            queen._matching_state(r_filter, p_states, a, r_from.consumer_group) AS state
         FROM queen._arrivals(r_from.queue_id, coalesce(r_from.at, 0)) a
     LOOP
-        IF f.budget <= 0 OR f.max_jobs <= 0 AND r_arrival.state IS NOT NULL THEN
+        IF r_filter.budget <= 0 OR r_filter.max_jobs <= 0 AND r_arrival.state IS NOT NULL THEN
             v_next := r_arrival.position;
             EXIT;
         ELSIF r_arrival.state = 'pending' THEN
@@ -57,11 +61,11 @@ BEGIN
         ELSIF r_arrival.state = 'canceled' THEN
             v_canceled := array_append(v_canceled, queen._just(r_arrival.position));
         END IF;
-        f.max_jobs := f.max_jobs - num_nonnulls(r_arrival.state);
-        f.budget := f.budget - 2 - CASE WHEN f.reads_payloads THEN r_arrival.bytes / 500 ELSE 0 END;
+        r_filter.max_jobs := r_filter.max_jobs - num_nonnulls(r_arrival.state);
+        r_filter.budget := r_filter.budget - 2 - CASE WHEN r_filter.reads_payloads THEN r_arrival.bytes / 500 ELSE 0 END;
     END LOOP;
     r_run.name := queen._arrivals_name();
-    r_run.budget := f.budget;
+    r_run.budget := r_filter.budget;
     FOR r_run.state, r_run.offsets, r_run.jobs IN
         SELECT s.state, int8multirange(VARIADIC s.positions), cardinality(s.positions)
         FROM (VALUES ('pending', v_pending), ('canceled', v_canceled)) s (state, positions) WHERE s.positions IS NOT NULL
@@ -70,26 +74,27 @@ BEGIN
     END LOOP;
     r_from.name := CASE WHEN v_next IS NOT NULL THEN queen._arrivals_name() END;
     r_from.at := v_next;
-    r_from.budget := f.budget;
+    r_from.budget := r_filter.budget;
     RETURN NEXT r_from;
 END $$;
 
 -- Does for arrivals what _expand_timers does for timers. They precede every stored job, so that a move between two pages hides none.
-CREATE OR REPLACE FUNCTION queen._expand_arrivals(f queen._job_filter, m queen._job_mark) RETURNS queen._expansion
+CREATE OR REPLACE FUNCTION queen._expand_arrivals(r_filter queen._job_filter, r_mark queen._job_mark) RETURNS queen._expansion
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     r_arrival record;
     r_next queen._expansion := ROW('{}', 0);
 BEGIN
     FOR r_arrival IN
-        SELECT a.position, octet_length(a.payload) AS bytes, queen._matching_state(f, f.states, a, m.consumer_group) AS state
-        FROM queen._arrivals_backward(m.queue_id, m.at) a LIMIT m.batch + 1
+        SELECT a.position, octet_length(a.payload) AS bytes,
+            queen._matching_state(r_filter, r_filter.states, a, r_mark.consumer_group) AS state
+        FROM queen._arrivals_backward(r_mark.queue_id, r_mark.at) a LIMIT r_mark.batch + 1
     LOOP
-        IF r_next.cost >= 2 * m.batch THEN
-            r_next.marks := r_next.marks || queen._mark(m, 'arrivals', m.stamp, m.id, r_arrival.position);
+        IF r_next.cost >= 2 * r_mark.batch THEN
+            r_next.marks := r_next.marks || queen._mark(r_mark, 'arrivals', r_mark.stamp, r_mark.id, r_arrival.position);
             EXIT;
         ELSIF r_arrival.state IS NOT NULL THEN
-            r_next.marks := r_next.marks || queen._mark(m, 'job', m.stamp, m.id, r_arrival.position, r_arrival.state);
+            r_next.marks := r_next.marks || queen._mark(r_mark, 'job', r_mark.stamp, r_mark.id, r_arrival.position, r_arrival.state);
         END IF;
         r_next.cost := r_next.cost + 2 + r_arrival.bytes / 500;
     END LOOP;
@@ -112,14 +117,14 @@ BEGIN
 END $$;
 
 -- Moves the arrivals of the queues in which an action can find jobs.
-CREATE OR REPLACE FUNCTION queen._move_filtered_arrivals(f queen._job_filter) RETURNS void
+CREATE OR REPLACE FUNCTION queen._move_filtered_arrivals(r_filter queen._job_filter) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     PERFORM queen._move_all_arrivals(waiting.id)
     FROM (
-        SELECT q.id FROM queen._named_queue(f.tenant_id, f.queue) q
+        SELECT q.id FROM queen._named_queue(r_filter.tenant_id, r_filter.queue) q
         UNION ALL
         SELECT DISTINCT a.queue_id FROM queen._all_arrivals() a
-        WHERE f.queue IS NULL AND (SELECT q.tenant_id = f.tenant_id FROM queen.queues q WHERE q.id = a.queue_id)
+        WHERE r_filter.queue IS NULL AND (SELECT q.tenant_id = r_filter.tenant_id FROM queen.queues q WHERE q.id = a.queue_id)
         ORDER BY 1) waiting;
 END $$;

@@ -9,83 +9,86 @@
  * For the purpose change, all runs are timers, or have the same queue and group; the action has moved the arrivals.
  *
  * Isolation: any; all reads use one snapshot.
- * Bounds:    f.max_jobs jobs, and f.budget.
+ * Bounds:    r_filter.max_jobs jobs, and r_filter.budget.
  */
-CREATE OR REPLACE FUNCTION queen._select_jobs(f queen._job_filter, r_from queen._job_run) RETURNS SETOF queen._job_run
+CREATE OR REPLACE FUNCTION queen._select_jobs(r_filter queen._job_filter, r_from queen._job_run) RETURNS SETOF queen._job_run
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    v_wanted integer := f.max_jobs;
+    v_wanted integer := r_filter.max_jobs;
     v_states text[];
     r_queue queen.queues;
     v_group text;
     v_by_lease boolean;
-    r queen._job_run;
+    r_run queen._job_run;
 BEGIN
-    IF r_from.phase = 1 AND 'scheduled' = ANY (f.states) THEN
-        FOR r IN SELECT * FROM queen._select_timers(f, r_from) LOOP
-            f.max_jobs := f.max_jobs - coalesce(r.jobs, 0);
-            RETURN NEXT r;
+    IF r_from.phase = 1 AND 'scheduled' = ANY (r_filter.states) THEN
+        FOR r_run IN SELECT * FROM queen._select_timers(r_filter, r_from) LOOP
+            r_filter.max_jobs := r_filter.max_jobs - coalesce(r_run.jobs, 0);
+            RETURN NEXT r_run;
         END LOOP;
-        IF r.phase IS NOT NULL AND r.state IS NULL THEN
+        IF r_run.phase IS NOT NULL AND r_run.state IS NULL THEN
             RETURN;
-        ELSIF r.phase IS NOT NULL AND f.purpose = 'change' THEN
+        ELSIF r_run.phase IS NOT NULL AND r_filter.purpose = 'change' THEN
             RETURN NEXT queen._job_position(2, '', p_group => NULL); -- even if there is no queue, which one of the timers may be creating
             RETURN;
         END IF;
     END IF;
     FOR v_phase IN greatest(r_from.phase, 2)..3 LOOP
-        v_states := ARRAY(SELECT s FROM unnest(f.states) s
-            WHERE s <> 'scheduled' AND (s IN ('pending', 'running', 'retrying') OR f.purpose = 'export') = (v_phase = 2));
-        CONTINUE WHEN v_states = '{}' AND (v_phase = 2 AND f.follows_timers) IS NOT TRUE;
+        v_states := ARRAY(SELECT s FROM unnest(r_filter.states) s
+            WHERE s <> 'scheduled' AND (s IN ('pending', 'running', 'retrying') OR r_filter.purpose = 'export') = (v_phase = 2));
+        CONTINUE WHEN v_states = '{}' AND (v_phase = 2 AND r_filter.follows_timers) IS NOT TRUE;
         IF v_phase > r_from.phase THEN
             r_from := queen._job_position(v_phase, '', p_group => NULL);
         END IF;
         FOR r_queue IN
             SELECT * FROM queen.queues q
-            WHERE q.tenant_id = f.tenant_id AND q.deleted_at IS NULL AND q.name >= greatest(f.queue, r_from.queue COLLATE "C")
+            WHERE q.tenant_id = r_filter.tenant_id AND q.deleted_at IS NULL
+              AND q.name >= greatest(r_filter.queue, r_from.queue COLLATE "C")
             ORDER BY q.name
         LOOP
-            EXIT WHEN r_queue.name <> f.queue;
-            IF f.budget <= 0 THEN
+            EXIT WHEN r_queue.name <> r_filter.queue;
+            IF r_filter.budget <= 0 THEN
                 RETURN NEXT queen._job_position(v_phase, r_queue.name, p_group => NULL);
                 RETURN;
             END IF;
-            f.budget := f.budget - 25;
-            FOREACH v_group IN ARRAY queen._job_groups(f, r_queue) LOOP
-                r := queen._job_position(v_phase, r_queue.name, v_group);
+            r_filter.budget := r_filter.budget - 25;
+            FOREACH v_group IN ARRAY queen._job_groups(r_filter, r_queue) LOOP
+                r_run := queen._job_position(v_phase, r_queue.name, v_group);
                 IF r_queue.name = r_from.queue THEN
                     CONTINUE WHEN v_group < r_from.consumer_group COLLATE "C";
-                    r := CASE WHEN v_group IS NOT DISTINCT FROM r_from.consumer_group THEN r_from ELSE r END;
+                    r_run := CASE WHEN v_group IS NOT DISTINCT FROM r_from.consumer_group THEN r_from ELSE r_run END;
                 END IF;
-                IF f.purpose = 'change' AND f.max_jobs < v_wanted THEN
-                    RETURN NEXT r;
+                IF r_filter.purpose = 'change' AND r_filter.max_jobs < v_wanted THEN
+                    RETURN NEXT r_run;
                     RETURN;
                 END IF;
-                r.queue_id := r_queue.id;
-                IF f.purpose <> 'change' AND v_states && '{pending,canceled}' AND (r.name = '' AND r.at IS NULL OR r.name = queen._arrivals_name()) THEN
-                    FOR r IN SELECT * FROM queen._select_arrivals(f, v_states, r) LOOP
-                        f.max_jobs := f.max_jobs - coalesce(r.jobs, 0);
-                        f.budget := r.budget;
-                        CONTINUE WHEN r.name IS NULL;
-                        RETURN NEXT r;
-                        IF r.state IS NULL THEN
+                r_run.queue_id := r_queue.id;
+                IF r_filter.purpose <> 'change' AND v_states && '{pending,canceled}'
+                    AND (r_run.name = '' AND r_run.at IS NULL OR r_run.name = queen._arrivals_name()) THEN
+                    FOR r_run IN SELECT * FROM queen._select_arrivals(r_filter, v_states, r_run) LOOP
+                        r_filter.max_jobs := r_filter.max_jobs - coalesce(r_run.jobs, 0);
+                        r_filter.budget := r_run.budget;
+                        CONTINUE WHEN r_run.name IS NULL;
+                        RETURN NEXT r_run;
+                        IF r_run.state IS NULL THEN
                             RETURN;
                         END IF;
                     END LOOP;
-                    r.name := '';
+                    r_run.name := '';
                 END IF;
-                v_by_lease := CASE WHEN v_states = '{running}' AND f.purpose = 'list' AND f.partition IS NULL AND v_group IS NOT NULL
+                v_by_lease := CASE WHEN v_states = '{running}' AND r_filter.purpose = 'list'
+                    AND r_filter.partition IS NULL AND v_group IS NOT NULL
                     THEN queen._has_ranges(r_queue.id) AND NOT EXISTS (SELECT FROM queen._too_large_to_scan(r_queue.id)) ELSE false END;
-                FOR r IN
-                    SELECT * FROM queen._select_in_queue(f, v_states, r) WHERE NOT v_by_lease
+                FOR r_run IN
+                    SELECT * FROM queen._select_in_queue(r_filter, v_states, r_run) WHERE NOT v_by_lease
                     UNION ALL
-                    SELECT * FROM queen._select_running(f, r) WHERE v_by_lease
+                    SELECT * FROM queen._select_running(r_filter, r_run) WHERE v_by_lease
                 LOOP
-                    f.max_jobs := f.max_jobs - coalesce(r.jobs, 0);
-                    f.budget := r.budget;
-                    CONTINUE WHEN r.name IS NULL;
-                    RETURN NEXT r;
-                    IF r.state IS NULL THEN
+                    r_filter.max_jobs := r_filter.max_jobs - coalesce(r_run.jobs, 0);
+                    r_filter.budget := r_run.budget;
+                    CONTINUE WHEN r_run.name IS NULL;
+                    RETURN NEXT r_run;
+                    IF r_run.state IS NULL THEN
                         RETURN;
                     END IF;
                 END LOOP;
@@ -98,44 +101,45 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._job_position(p_phase integer, p_queue text, p_group text) RETURNS queen._job_run
 LANGUAGE plpgsql IMMUTABLE AS $$
 DECLARE
-    r queen._job_run;
+    r_position queen._job_run;
 BEGIN
-    r.phase := p_phase;
-    r.queue := p_queue;
-    r.consumer_group := p_group;
-    r.name := '';
-    RETURN r;
+    r_position.phase := p_phase;
+    r_position.queue := p_queue;
+    r_position.consumer_group := p_group;
+    r_position.name := '';
+    RETURN r_position;
 END $$;
 
 /*
  * Returns in order the groups whose jobs a filter selects in a queue. By default that is the group of its task, or else
  * each group that pops from it. NULL stands for the future readers of a queue that has none, unless it is a Kafka topic.
  */
-CREATE OR REPLACE FUNCTION queen._job_groups(f queen._job_filter, r_queue queen.queues) RETURNS text[]
+CREATE OR REPLACE FUNCTION queen._job_groups(r_filter queen._job_filter, r_queue queen.queues) RETURNS text[]
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_task_group text;
-    r record;
+    r_groups record;
 BEGIN
-    IF (f.django_task IS NOT NULL OR f.only_tasks) AND r_queue.kind <> 'task'
-       OR r_queue.records_completions AND queen._skips_hook(f, r_queue.name) THEN
+    IF (r_filter.django_task IS NOT NULL OR r_filter.only_tasks) AND r_queue.kind <> 'task'
+       OR r_queue.records_completions AND queen._skips_hook(r_filter, r_queue.name) THEN
         RETURN '{}';
-    ELSIF f.queue IS NOT NULL AND f.consumer_group IS NOT NULL AND NOT f.only_tasks THEN
-        RETURN ARRAY[f.consumer_group];
+    ELSIF r_filter.queue IS NOT NULL AND r_filter.consumer_group IS NOT NULL AND NOT r_filter.only_tasks THEN
+        RETURN ARRAY[r_filter.consumer_group];
     END IF;
     IF r_queue.kind = 'task' THEN
         v_task_group := queen._definition_group((
             SELECT d.definition FROM queen.queue_definitions d
-            WHERE d.tenant_id = f.tenant_id AND d.queue = r_queue.name AND d.expires_at IS NULL));
+            WHERE d.tenant_id = r_filter.tenant_id AND d.queue = r_queue.name AND d.expires_at IS NULL));
     END IF;
-    IF v_task_group = coalesce(f.consumer_group, v_task_group) THEN
+    IF v_task_group = coalesce(r_filter.consumer_group, v_task_group) THEN
         RETURN ARRAY[v_task_group];
-    ELSIF f.only_tasks THEN
+    ELSIF r_filter.only_tasks THEN
         RETURN '{}';
     END IF;
     SELECT count(*) AS readers, array_agg(g.name ORDER BY g.name) FILTER (WHERE NOT g.kafka_only
-        AND queen._matches_group(g.name, f.consumer_group) AND (queen._kafka_hold_seconds(r_queue.id, g.name) > 0) IS NOT TRUE) AS names
-    INTO r
+        AND queen._matches_group(g.name, r_filter.consumer_group)
+        AND (queen._kafka_hold_seconds(r_queue.id, g.name) > 0) IS NOT TRUE) AS names
+    INTO r_groups
     FROM (
         SELECT u.name, bool_or(u.kafka_only) AS kafka_only
         FROM (
@@ -145,54 +149,58 @@ BEGIN
         ) u (name, kafka_only)
         GROUP BY u.name
     ) g;
-    RETURN CASE WHEN r.readers = 0 AND f.consumer_group IS NULL AND r_queue.numbered_partitions = 0 THEN ARRAY[NULL::text]
-        ELSE coalesce(r.names, '{}') END;
+    RETURN CASE WHEN r_groups.readers = 0 AND r_filter.consumer_group IS NULL AND r_queue.numbered_partitions = 0
+        THEN ARRAY[NULL::text]
+        ELSE coalesce(r_groups.names, '{}') END;
 END $$;
 
 -- Reports whether a filter includes the timers of a queue. They have no group, so the groups of the queue decide.
-CREATE OR REPLACE FUNCTION queen._includes_timers(f queen._job_filter, p_queue text) RETURNS boolean
+CREATE OR REPLACE FUNCTION queen._includes_timers(r_filter queen._job_filter, p_queue text) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    IF NOT f.only_tasks AND (f.queue IS NOT NULL OR f.consumer_group IS NULL) THEN
+    IF NOT r_filter.only_tasks AND (r_filter.queue IS NOT NULL OR r_filter.consumer_group IS NULL) THEN
         RETURN NOT EXISTS (
-            SELECT FROM queen._named_queue(f.tenant_id, p_queue) q WHERE queen._skips_hook(f, p_queue) AND queen._records_completions(q.id));
+            SELECT FROM queen._named_queue(r_filter.tenant_id, p_queue) q
+            WHERE queen._skips_hook(r_filter, p_queue) AND queen._records_completions(q.id));
     END IF;
-    RETURN (SELECT queen._job_groups(f, q) <> '{}' FROM queen.queues q WHERE q.id = (SELECT n.id FROM queen._named_queue(f.tenant_id, p_queue) n)) IS TRUE;
+    RETURN (SELECT queen._job_groups(r_filter, q) <> '{}' FROM queen.queues q WHERE q.id = (
+        SELECT n.id FROM queen._named_queue(r_filter.tenant_id, p_queue) n)) IS TRUE;
 END $$;
 
 -- The part of _select_jobs for scheduled jobs, which are in order of queue and timer key.
-CREATE OR REPLACE FUNCTION queen._select_timers(f queen._job_filter, r_from queen._job_run) RETURNS SETOF queen._job_run
+CREATE OR REPLACE FUNCTION queen._select_timers(r_filter queen._job_filter, r_from queen._job_run) RETURNS SETOF queen._job_run
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    t queen.log_timers;
-    r queen._job_run;
+    r_timer queen.log_timers;
+    r_run queen._job_run;
     v_is_included boolean;
     v_matches boolean;
 BEGIN
-    IF f.queue > r_from.queue COLLATE "C" THEN
-        r_from := queen._job_position(1, f.queue, p_group => NULL);
+    IF r_filter.queue > r_from.queue COLLATE "C" THEN
+        r_from := queen._job_position(1, r_filter.queue, p_group => NULL);
     END IF;
-    r.phase := 1;
-    FOR t IN
+    r_run.phase := 1;
+    FOR r_timer IN
         SELECT * FROM queen.log_timers x
-        WHERE x.tenant_id = f.tenant_id AND (x.tenant_id, x.queue, x.timer_key) >= (f.tenant_id, r_from.queue, r_from.name)
+        WHERE x.tenant_id = r_filter.tenant_id
+          AND (x.tenant_id, x.queue, x.timer_key) >= (r_filter.tenant_id, r_from.queue, r_from.name)
         ORDER BY x.tenant_id, x.queue, x.timer_key
     LOOP
-        EXIT WHEN t.queue <> f.queue;
-        IF t.queue IS DISTINCT FROM r.queue THEN
-            v_is_included := queen._includes_timers(f, t.queue);
-            f.budget := f.budget - 25;
+        EXIT WHEN r_timer.queue <> r_filter.queue;
+        IF r_timer.queue IS DISTINCT FROM r_run.queue THEN
+            v_is_included := queen._includes_timers(r_filter, r_timer.queue);
+            r_filter.budget := r_filter.budget - 25;
         END IF;
-        v_matches := v_is_included AND queen._timer_matches(f, t) AND NOT queen._has_timer_expired(t);
-        r.queue := t.queue;
-        r.name := t.timer_key;
-        r.state := CASE WHEN f.budget > 0 AND f.max_jobs > 0 THEN 'scheduled' END;
-        r.jobs := CASE WHEN r.state IS NOT NULL THEN 1 END;
-        IF v_matches OR f.budget <= 0 THEN
-            RETURN NEXT r;
-            EXIT WHEN r.state IS NULL;
-            f.max_jobs := f.max_jobs - 1;
+        v_matches := v_is_included AND queen._timer_matches(r_filter, r_timer) AND NOT queen._has_timer_expired(r_timer);
+        r_run.queue := r_timer.queue;
+        r_run.name := r_timer.timer_key;
+        r_run.state := CASE WHEN r_filter.budget > 0 AND r_filter.max_jobs > 0 THEN 'scheduled' END;
+        r_run.jobs := CASE WHEN r_run.state IS NOT NULL THEN 1 END;
+        IF v_matches OR r_filter.budget <= 0 THEN
+            RETURN NEXT r_run;
+            EXIT WHEN r_run.state IS NULL;
+            r_filter.max_jobs := r_filter.max_jobs - 1;
         END IF;
-        f.budget := f.budget - 4 - octet_length(t.payload) / 500;
+        r_filter.budget := r_filter.budget - 4 - octet_length(r_timer.payload) / 500;
     END LOOP;
 END $$;

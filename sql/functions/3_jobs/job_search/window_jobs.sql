@@ -1,20 +1,20 @@
 /*
- * Returns the jobs of a window that match a filter, for each of their states. If there are more than f.max_jobs, it returns
- * the first in the direction of p_step, and next_offset is that of the following job. With p_late, it returns only the jobs
+ * Returns the jobs of a window that match a filter, for each of their states. If there are more than r_filter.max_jobs, it returns
+ * the first in the direction of p_direction, and next_offset is that of the following job. With p_late, it returns only the jobs
  * whose timers matched when the action began, and calls them scheduled.
  *
  * Bounds:    the open messages, cancellations, dead letters, redrives and outcomes in the window; with a filter, a few index
  *            lookups or one payload for each offset.
  */
 CREATE OR REPLACE FUNCTION queen._window_jobs(
-    f queen._job_filter,
+    r_filter queen._job_filter,
     p_states text[],
-    h queen.partition_head,
-    c queen.log_consumers,
+    r_head queen.partition_head,
+    r_cursor queen.log_consumers,
     p_group text,
     p_low bigint,
     p_high bigint,
-    p_step integer,
+    p_direction integer,
     p_late boolean,
     OUT states text[],
     OUT offsets int8multirange[],
@@ -22,48 +22,55 @@ CREATE OR REPLACE FUNCTION queen._window_jobs(
 )
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    r record;
+    r_jobs record;
     v_all int8multirange := '{}';
 BEGIN
     states := '{}';
-    FOR r IN SELECT * FROM queen._listed_states(h.id, p_group, p_high, f.as_of, p_low) s WHERE s.state = ANY (p_states) LOOP
+    FOR r_jobs IN
+        SELECT * FROM queen._listed_states(r_head.id, p_group, p_high, r_filter.as_of, p_low) s WHERE s.state = ANY (p_states)
+    LOOP
         IF p_late THEN
-            r.state := 'scheduled';
-            r.offsets := r.offsets * (
+            r_jobs.state := 'scheduled';
+            r_jobs.offsets := r_jobs.offsets * (
                 SELECT coalesce(range_agg(queen._just(o."offset")), '{}') FROM queen.log_timer_outcomes o
-                WHERE o.partition_id = h.id AND o."offset" BETWEEN p_low AND p_high
-                  AND o.scheduled_at < least(f.to_at, f.arrived_before) AND (o.scheduled_at < f.from_at) IS NOT TRUE);
-        ELSIF f.error IS NOT NULL OR r.state IN ('dead_letter', 'canceled', 'completed') AND num_nonnulls(f.from_at, f.to_at) > 0
-           OR r.state = 'dead_letter' AND f.arrived_before IS NOT NULL THEN
-            r.offsets := queen._with_error_and_end(f, h.id, c, p_group, r.state, r.offsets);
+                WHERE o.partition_id = r_head.id AND o."offset" BETWEEN p_low AND p_high
+                  AND o.scheduled_at < least(r_filter.to_at, r_filter.arrived_before)
+                  AND (o.scheduled_at < r_filter.from_at) IS NOT TRUE);
+        ELSIF r_filter.error IS NOT NULL
+            OR r_jobs.state IN ('dead_letter', 'canceled', 'completed') AND num_nonnulls(r_filter.from_at, r_filter.to_at) > 0
+           OR r_jobs.state = 'dead_letter' AND r_filter.arrived_before IS NOT NULL THEN
+            r_jobs.offsets := queen._with_error_and_end(r_filter, r_head.id, r_cursor, p_group, r_jobs.state, r_jobs.offsets);
         END IF;
         -- A job that another has replaced is listed with that one's dead letter, and has none to act on.
-        IF r.state = 'dead_letter' AND f.purpose IN ('count', 'change') AND queen._conflates(h.queue_id, p_group) THEN
-            r.offsets := r.offsets * (
+        IF r_jobs.state = 'dead_letter' AND r_filter.purpose IN ('count', 'change')
+            AND queen._conflates(r_head.queue_id, p_group) THEN
+            r_jobs.offsets := r_jobs.offsets * (
                 SELECT coalesce(range_agg(queen._just(d."offset")), '{}') FROM queen.log_dlq d
-                WHERE d.partition_id = h.id AND d."offset" BETWEEN p_low AND p_high AND d.consumer_group = p_group);
+                WHERE d.partition_id = r_head.id AND d."offset" BETWEEN p_low AND p_high AND d.consumer_group = p_group);
         END IF;
-        IF f.purpose = 'export' AND f.from_at IS NOT NULL AND r.state IN ('pending', 'running', 'retrying') THEN
-            r.offsets := r.offsets * queen._offsets_since(h, f.from_at); -- its windows also cover older jobs, which may have finished since
+        IF r_filter.purpose = 'export' AND r_filter.from_at IS NOT NULL AND r_jobs.state IN ('pending', 'running', 'retrying') THEN
+            -- Its windows also cover older jobs, which may have finished since.
+            r_jobs.offsets := r_jobs.offsets * queen._offsets_since(r_head, r_filter.from_at);
         END IF;
-        IF r.state = 'retrying' AND f.postponed THEN
-            r.offsets := queen._postponed_offsets(h.id, p_group, r.offsets, f.as_of);
-        ELSIF r.state = 'retrying' AND NOT f.postponed THEN
-            r.offsets := r.offsets - queen._postponed_offsets(h.id, p_group, r.offsets, f.as_of);
+        IF r_jobs.state = 'retrying' AND r_filter.postponed THEN
+            r_jobs.offsets := queen._postponed_offsets(r_head.id, p_group, r_jobs.offsets, r_filter.as_of);
+        ELSIF r_jobs.state = 'retrying' AND NOT r_filter.postponed THEN
+            r_jobs.offsets := r_jobs.offsets - queen._postponed_offsets(r_head.id, p_group, r_jobs.offsets, r_filter.as_of);
         END IF;
         -- _states knows only offsets, so it includes those whose messages compaction has removed.
-        IF NOT isempty(r.offsets) AND (queen._filters_payloads(f) OR h.removed_frames > 0 AND queen._is_compacted(h.id)) THEN
-            SELECT coalesce(range_agg(queen._just(p.at)), '{}') INTO r.offsets
-            FROM queen._job_payloads(h.id, h.log_start, p_group, r.state, r.offsets) p
-            WHERE queen._payload_matches(f, h.queue_id::text, p.payload);
+        IF NOT isempty(r_jobs.offsets)
+            AND (queen._filters_payloads(r_filter) OR r_head.removed_frames > 0 AND queen._is_compacted(r_head.id)) THEN
+            SELECT coalesce(range_agg(queen._just(p.at)), '{}') INTO r_jobs.offsets
+            FROM queen._job_payloads(r_head.id, r_head.log_start, p_group, r_jobs.state, r_jobs.offsets) p
+            WHERE queen._payload_matches(r_filter, r_head.queue_id::text, p.payload);
         END IF;
-        states := array_append(states, r.state);
-        offsets := array_append(offsets, r.offsets);
-        v_all := v_all + r.offsets;
+        states := array_append(states, r_jobs.state);
+        offsets := array_append(offsets, r_jobs.offsets);
+        v_all := v_all + r_jobs.offsets;
     END LOOP;
-    IF p_high - p_low >= f.max_jobs AND queen._count_offsets(v_all) > f.max_jobs THEN
-        SELECT o.at INTO next_offset FROM queen._each_offset(v_all) o ORDER BY o.at * p_step OFFSET f.max_jobs LIMIT 1;
-        v_all := CASE WHEN p_step = 1 THEN queen._offsets(p_low, next_offset - 1) ELSE queen._offsets(next_offset + 1, p_high) END;
+    IF p_high - p_low >= r_filter.max_jobs AND queen._count_offsets(v_all) > r_filter.max_jobs THEN
+        SELECT o.at INTO next_offset FROM queen._each_offset(v_all) o ORDER BY o.at * p_direction OFFSET r_filter.max_jobs LIMIT 1;
+        v_all := CASE WHEN p_direction = 1 THEN queen._offsets(p_low, next_offset - 1) ELSE queen._offsets(next_offset + 1, p_high) END;
         FOR i IN 1..cardinality(states) LOOP
             offsets[i] := offsets[i] * v_all;
         END LOOP;
@@ -71,18 +78,19 @@ BEGIN
 END $$;
 
 -- Counts the postponed jobs of a run that a filter has selected. The function is inlined.
-CREATE OR REPLACE FUNCTION queen._count_postponed(f queen._job_filter, r queen._job_run) RETURNS bigint
+CREATE OR REPLACE FUNCTION queen._count_postponed(r_filter queen._job_filter, r_run queen._job_run) RETURNS bigint
 LANGUAGE sql STABLE AS $$
-    SELECT CASE WHEN r.state IS DISTINCT FROM 'retrying' OR NOT f.postponed THEN 0 WHEN f.postponed THEN r.jobs
-        ELSE queen._count_offsets(queen._postponed_offsets(r.partition_id, r.consumer_group, r.offsets, f.as_of)) END
+    SELECT CASE WHEN r_run.state IS DISTINCT FROM 'retrying' OR NOT r_filter.postponed THEN 0 WHEN r_filter.postponed THEN r_run.jobs
+        ELSE queen._count_offsets(queen._postponed_offsets(r_run.partition_id,
+            r_run.consumer_group, r_run.offsets, r_filter.as_of)) END
 $$;
 
 -- Returns those jobs of one state whose last error, and whose end if they have one, match a filter. These are the values
 -- of _message_status, which would take too long for each of a million jobs.
 CREATE OR REPLACE FUNCTION queen._with_error_and_end(
-    f queen._job_filter,
+    r_filter queen._job_filter,
     p_partition_id uuid,
-    c queen.log_consumers,
+    r_cursor queen.log_consumers,
     p_group text,
     p_state text,
     p_offsets int8multirange
@@ -91,44 +99,49 @@ LANGUAGE plpgsql STABLE AS $$
 BEGIN
     IF p_state IN ('pending', 'running', 'retrying') THEN
         RETURN (
-            SELECT coalesce(range_agg(queen._just(o.at)), '{}') FROM queen._each_offset(p_offsets) o
-            WHERE queen._error_matches(f, CASE WHEN o.at <= c.committed THEN (
-                    SELECT queen._open_error(m, f.as_of) FROM queen.log_open_messages m
-                    WHERE m.partition_id = p_partition_id AND m.consumer_group = p_group AND m."offset" = o.at)
-                ELSE queen._cursor_error(c, o.at, p_state, f.as_of) END));
+            SELECT coalesce(range_agg(queen._just(message.at)), '{}') FROM queen._each_offset(p_offsets) message
+            WHERE queen._error_matches(r_filter, CASE WHEN message.at <= r_cursor.committed THEN (
+                    SELECT queen._open_error(m, r_filter.as_of) FROM queen.log_open_messages m
+                    WHERE m.partition_id = p_partition_id AND m.consumer_group = p_group AND m."offset" = message.at)
+                ELSE queen._cursor_error(r_cursor, message.at, p_state, r_filter.as_of) END));
     END IF;
     RETURN (
-        SELECT coalesce(range_agg(queen._just(j.at)), '{}')
+        SELECT coalesce(range_agg(queen._just(job.at)), '{}')
         FROM (
-            SELECT o.at,
-                coalesce(k.ended_at, d.failed_at, e.finished_at,
-                    (SELECT s.created_at FROM queen._segment_at(p_partition_id, o.at) s)) AS ended_at,
-                CASE WHEN k.expired THEN queen._expiry_error(e.attempts)
-                    WHEN d.failed_at IS NOT NULL THEN d.error
-                    WHEN e.replaced_by IS NOT NULL OR o.at = coalesce(e.first_offset, e."offset") THEN e.last_error
+            SELECT message.at,
+                coalesce(cancellation.ended_at, letter.failed_at, outcome.finished_at,
+                    (SELECT s.created_at FROM queen._segment_at(p_partition_id, message.at) s)) AS ended_at,
+                CASE WHEN cancellation.expired THEN queen._expiry_error(outcome.attempts)
+                    WHEN letter.failed_at IS NOT NULL THEN letter.error
+                    WHEN outcome.replaced_by IS NOT NULL OR message.at = coalesce(outcome.first_offset, outcome."offset")
+                        THEN outcome.last_error
                     -- A canceled job has no outcome until its cursor has passed it.
-                    WHEN p_state = 'canceled' AND o.at > c.committed THEN queen._cursor_error(c, o.at,
-                        CASE WHEN c.lease_expires_at <= f.as_of AND queen._deliveries(c, o.at) > 0 THEN 'retrying' ELSE 'pending' END, f.as_of)
+                    WHEN p_state = 'canceled' AND message.at > r_cursor.committed THEN queen._cursor_error(r_cursor, message.at,
+                        CASE WHEN r_cursor.lease_expires_at <= r_filter.as_of AND queen._deliveries(r_cursor, message.at) > 0
+                            THEN 'retrying' ELSE 'pending' END, r_filter.as_of)
                     END AS error
-            FROM queen._each_offset(p_offsets) o
+            FROM queen._each_offset(p_offsets) message
             LEFT JOIN LATERAL (
                 SELECT * FROM (
                     SELECT x.failed_at, x.error FROM queen.log_dlq x
-                    WHERE p_state = 'dead_letter' AND x.partition_id = p_partition_id AND x."offset" = o.at
+                    WHERE p_state = 'dead_letter' AND x.partition_id = p_partition_id AND x."offset" = message.at
                       AND x.consumer_group = p_group OFFSET 0) l
-                ORDER BY l.failed_at DESC LIMIT 1) d ON true
+                ORDER BY l.failed_at DESC LIMIT 1) letter ON true
             LEFT JOIN LATERAL (
-                SELECT * FROM queen._outcome_at(p_partition_id, p_group, o.at) x -- a canceled job does not share its replacement's
-                WHERE d.failed_at IS NULL AND (p_state = 'canceled' AND x.replaced_by <> o.at) IS NOT TRUE OFFSET 0) e ON true
+                -- A canceled job does not share the outcome of its replacement.
+                SELECT * FROM queen._outcome_at(p_partition_id, p_group, message.at) x
+                WHERE letter.failed_at IS NULL
+                  AND (p_state = 'canceled' AND x.replaced_by <> message.at) IS NOT TRUE OFFSET 0) outcome ON true
             LEFT JOIN LATERAL (
                 SELECT coalesce(x.expires_at, x.canceled_at) AS ended_at, x.expires_at IS NOT NULL AS expired FROM queen.log_cancellations x
-                WHERE p_state = 'canceled' AND x.partition_id = p_partition_id AND x."offset" = o.at
+                WHERE p_state = 'canceled' AND x.partition_id = p_partition_id AND x."offset" = message.at
                   AND (x.consumer_group IN ('', p_group)
-                    OR x.expires_at <= coalesce(e.finished_at, f.as_of) AND NOT (SELECT queen._ignores_expiry(p_partition_id, p_group)))
-                ORDER BY 1, 2 DESC LIMIT 1) k ON true
-        ) j
-        WHERE (f.error IS NULL OR queen._error_matches(f, j.error))
-          AND (j.ended_at < f.from_at OR j.ended_at >= least(f.to_at, f.arrived_before)) IS NOT TRUE);
+                    OR x.expires_at <= coalesce(outcome.finished_at, r_filter.as_of) AND NOT (
+                        SELECT queen._ignores_expiry(p_partition_id, p_group)))
+                ORDER BY 1, 2 DESC LIMIT 1) cancellation ON true
+        ) job
+        WHERE (r_filter.error IS NULL OR queen._error_matches(r_filter, job.error))
+          AND (job.ended_at < r_filter.from_at OR job.ended_at >= least(r_filter.to_at, r_filter.arrived_before)) IS NOT TRUE);
 END $$;
 
 -- Returns the stored payloads of jobs that have one state. It reads each segment once.

@@ -1,57 +1,64 @@
 -- Returns the offsets of the messages that a partition has stored from a time on.
-CREATE OR REPLACE FUNCTION queen._offsets_since(h queen.partition_head, p_at timestamptz) RETURNS int8multirange
+CREATE OR REPLACE FUNCTION queen._offsets_since(r_head queen.partition_head, p_at timestamptz) RETURNS int8multirange
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    RETURN queen._offsets(queen._offset_at_time(h.id, h.log_start, h.head_offset, h.oldest_live_at, h.head_stamp, p_at), h.head_offset);
+    RETURN queen._offsets(queen._offset_at_time(r_head.id, r_head.log_start, r_head.head_offset,
+        r_head.oldest_live_at, r_head.head_stamp, p_at), r_head.head_offset);
 END $$;
 
 -- Returns the offsets of a partition at which the cursor and the times of the messages allow a match.
-CREATE OR REPLACE FUNCTION queen._possible_offsets(f queen._job_filter, p_states text[], h queen.partition_head, c queen.log_consumers)
+CREATE OR REPLACE FUNCTION queen._possible_offsets(
+    r_filter queen._job_filter, p_states text[], r_head queen.partition_head, r_cursor queen.log_consumers
+)
 RETURNS int8multirange
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_low bigint := 0; -- a dead letter outlasts its message
-    v_high bigint := h.head_offset;
-    v_before timestamptz := least(f.to_at, f.arrived_before);
+    v_high bigint := r_head.head_offset;
+    v_before timestamptz := least(r_filter.to_at, r_filter.arrived_before);
     v_offsets int8multirange := queen._offsets(v_low, v_high);
 BEGIN
     IF p_states <@ '{pending,running,retrying}' THEN
-        v_low := greatest(h.log_start, CASE WHEN c.next_due IS NULL THEN c.committed + 1 END);
-        IF 'pending' <> ALL (p_states) AND (c.committed >= v_high OR num_nonnulls(c.attempt_offset, c.retry_at, c.last_error) = 0) THEN
-            v_high := least(v_high, coalesce(c.committed, -1));
+        v_low := greatest(r_head.log_start, CASE WHEN r_cursor.next_due IS NULL THEN r_cursor.committed + 1 END);
+        IF 'pending' <> ALL (p_states) AND (r_cursor.committed >= v_high
+            OR num_nonnulls(r_cursor.attempt_offset, r_cursor.retry_at, r_cursor.last_error) = 0) THEN
+            v_high := least(v_high, coalesce(r_cursor.committed, -1));
         ELSIF 'pending' <> ALL (p_states) THEN
-            v_high := least(v_high, greatest(c.committed, c.batch_end, c.attempt_end, c.last_error_offset,
-                (SELECT m.at FROM queen._message_offsets(h.id, c.consumer_group, greatest(c.committed + 1, h.log_start), 1) m)));
+            v_high := least(v_high, greatest(r_cursor.committed, r_cursor.batch_end, r_cursor.attempt_end,
+                r_cursor.last_error_offset,
+                (SELECT m.at FROM queen._message_offsets(r_head.id, r_cursor.consumer_group,
+                    greatest(r_cursor.committed + 1, r_head.log_start), 1) m)));
         END IF;
         v_offsets := queen._offsets(v_low, v_high);
         IF 'running' = ANY (p_states) THEN
             v_offsets := v_offsets + (
-                SELECT coalesce(range_agg(queen._just(d.at)), '{}') FROM queen._deferred_messages(h) d WHERE d.at >= h.log_start);
+                SELECT coalesce(range_agg(queen._just(d.at)), '{}') FROM queen._deferred_messages(r_head) d
+                WHERE d.at >= r_head.log_start);
         END IF;
-        IF NOT isempty(v_offsets) AND f.from_at IS NOT NULL THEN
-            v_offsets := v_offsets * queen._offsets_since(h, f.from_at);
+        IF NOT isempty(v_offsets) AND r_filter.from_at IS NOT NULL THEN
+            v_offsets := v_offsets * queen._offsets_since(r_head, r_filter.from_at);
         END IF;
     END IF;
-    IF NOT isempty(v_offsets) AND v_before <= h.head_stamp THEN
-        v_offsets := v_offsets - queen._offsets_since(h, v_before);
+    IF NOT isempty(v_offsets) AND v_before <= r_head.head_stamp THEN
+        v_offsets := v_offsets - queen._offsets_since(r_head, v_before);
     END IF;
     RETURN v_offsets;
 END $$;
 
 /*
- * Chooses the next offsets to examine from p_left, upward if p_step is 1 and downward if it is -1. It also
+ * Chooses the next offsets to examine from p_left, upward if p_direction is 1 and downward if it is -1. It also
  * returns the offsets that follow them, and the cost of both finding and examining them. low is NULL if there are none.
  *
  * Bounds:    a few lookups or 20,000 open messages. A window has at most 1000 offsets, and if payloads are read, about 4 MiB
  *            beyond its first segment.
  */
 CREATE OR REPLACE FUNCTION queen._next_window(
-    f queen._job_filter,
+    r_filter queen._job_filter,
     p_states text[],
-    h queen.partition_head,
-    c queen.log_consumers,
+    r_head queen.partition_head,
+    r_cursor queen.log_consumers,
     p_left int8multirange,
-    p_step integer,
+    p_direction integer,
     OUT low bigint,
     OUT high bigint,
     OUT rest int8multirange,
@@ -60,14 +67,15 @@ CREATE OR REPLACE FUNCTION queen._next_window(
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     r_first record;
-    v_weight integer := 1 + queen._filters_payloads(f)::integer + (num_nonnulls(f.error, f.from_at, f.to_at) > 0)::integer;
-    v_width integer := CASE WHEN v_weight > 1 THEN 1000 ELSE least(greatest(f.max_jobs + 1, 100), 1000) END;
+    v_weight integer := 1 + queen._filters_payloads(r_filter)::integer
+        + (num_nonnulls(r_filter.error, r_filter.from_at, r_filter.to_at) > 0)::integer;
+    v_width integer := CASE WHEN v_weight > 1 THEN 1000 ELSE least(greatest(r_filter.max_jobs + 1, 100), 1000) END;
     r_size record;
 BEGIN
-    IF f.purpose = 'export' THEN
-        r_first := queen._first_to_export(f, p_states, h, c, p_left);
+    IF r_filter.purpose = 'export' THEN
+        r_first := queen._first_to_export(r_filter, p_states, r_head, r_cursor, p_left);
     ELSE
-        r_first := queen._first_candidate(p_states, h, c, lower(p_left), upper(p_left) - 1, p_step, f.as_of);
+        r_first := queen._first_candidate(p_states, r_head, r_cursor, lower(p_left), upper(p_left) - 1, p_direction, r_filter.as_of);
     END IF;
     cost := 5 + r_first.examined / 10;
     rest := '{}';
@@ -75,15 +83,17 @@ BEGIN
         RETURN;
     END IF;
     LOOP
-        low := CASE WHEN p_step = 1 THEN r_first.at ELSE greatest(r_first.at - v_width + 1, lower(p_left)) END;
-        high := CASE WHEN p_step = 1 THEN least(r_first.at + v_width, upper(p_left)) - 1 ELSE r_first.at END;
-        EXIT WHEN NOT f.reads_payloads;
+        low := CASE WHEN p_direction = 1 THEN r_first.at ELSE greatest(r_first.at - v_width + 1, lower(p_left)) END;
+        high := CASE WHEN p_direction = 1 THEN least(r_first.at + v_width, upper(p_left)) - 1 ELSE r_first.at END;
+        EXIT WHEN NOT r_filter.reads_payloads;
         SELECT coalesce(sum(p.bytes), 0) AS bytes, coalesce(max(p.bytes), 0) AS largest INTO r_size
         FROM (
-            SELECT s.bytes FROM queen._segments_between(h.id, greatest(low, h.log_start), high) s WHERE high >= h.log_start
+            SELECT s.bytes FROM queen._segments_between(r_head.id, greatest(low, r_head.log_start), high) s
+            WHERE high >= r_head.log_start
             UNION ALL
             SELECT octet_length(d.payload) FROM queen.log_dlq d
-            WHERE d.partition_id = h.id AND d."offset" BETWEEN low AND least(high, h.log_start - 1) AND low < h.log_start
+            WHERE d.partition_id = r_head.id AND d."offset" BETWEEN low AND least(high, r_head.log_start - 1)
+              AND low < r_head.log_start
         ) p;
         IF r_size.bytes - r_size.largest <= 4194304 OR v_width = 1 THEN
             cost := cost + r_size.bytes / 500;
@@ -92,5 +102,5 @@ BEGIN
         v_width := greatest(v_width / 4, 1);
     END LOOP;
     cost := cost + 10 + (high - low + 1) * v_weight;
-    rest := p_left * CASE WHEN p_step = 1 THEN queen._offsets(high + 1, upper(p_left) - 1) ELSE queen._offsets(lower(p_left), low - 1) END;
+    rest := p_left * CASE WHEN p_direction = 1 THEN queen._offsets(high + 1, upper(p_left) - 1) ELSE queen._offsets(lower(p_left), low - 1) END;
 END $$;

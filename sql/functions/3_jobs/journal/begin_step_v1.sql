@@ -19,17 +19,17 @@ LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();
-    j queen._held_job := queen._leased_job(p_partition_id, p_offset, p_lease_id, p_group, p_tenant_id => NULL);
+    r_job queen._held_job := queen._leased_job(p_partition_id, p_offset, p_lease_id, p_group, p_tenant_id => NULL);
 BEGIN
     PERFORM queen._check_entry_name(p_name);
     INSERT INTO queen.job_journal AS e (partition_id, "offset", created_at, number, position, total_bytes, encrypted, reopened,
         kind, name, state, begun_xid)
-    VALUES (j.journal_id, j.journal_offset, clock_timestamp(), 0, 0, 0, false, false,
+    VALUES (r_job.journal_id, r_job.journal_offset, clock_timestamp(), 0, 0, 0, false, false,
         'step', p_name, 'started', pg_current_xact_id()::text::bigint)
     ON CONFLICT ON CONSTRAINT job_journal_pkey DO UPDATE SET state = excluded.state, begun_xid = excluded.begun_xid
     WHERE e.state = 'retrying';
     IF NOT FOUND THEN
-        PERFORM queen._refuse_recorded(j, p_name);
+        PERFORM queen._refuse_recorded(r_job, p_name);
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN current_setting('role');

@@ -27,24 +27,25 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_letter queen.log_dlq := (SELECT d FROM queen.log_dlq d WHERE d.id = p_dead_letter_id);
     r_queue queen.queues := (SELECT q FROM queen.queues q WHERE q.id = r_letter.queue_id);
-    r queen._replay;
+    r_replay queen._replay;
 BEGIN
     IF NOT queen._cancels_dead_letter(r_letter) THEN
         RETURN false;
     END IF;
     PERFORM queen._require_push_unpaused();
-    r := queen._store_letter_again(r_queue, r_letter);
-    IF r.result = 'gone' THEN
+    r_replay := queen._store_letter_again(r_queue, r_letter);
+    IF r_replay.result = 'gone' THEN
         RETURN false;
     END IF;
     -- No pop can see the message before its cancellation, but one that is running must look for cancellations again.
     PERFORM pg_advisory_xact_lock_shared(queen._cancellation_lock(r_queue.id)), nextval('queen.cancellation_count');
     INSERT INTO queen.log_cancellations (partition_id, "offset", queue_id, consumer_group, mode)
-    VALUES (r.partition_id, r."offset", r_queue.id, r_letter.consumer_group, 'deferred');
-    PERFORM queen._record_redrives(ARRAY[r_letter.id], ARRAY[r.partition_id], ARRAY[r."offset"]),
+    VALUES (r_replay.partition_id, r_replay."offset", r_queue.id, r_letter.consumer_group, 'deferred');
+    PERFORM queen._record_redrives(ARRAY[r_letter.id], ARRAY[r_replay.partition_id], ARRAY[r_replay."offset"]),
         queen._record_task_event(r_queue.id, 'changed');
     INSERT INTO queen.job_checks (partition_id, "offset", name, watched_id, watched_offset)
-    SELECT k.partition_id, k."offset", 'on_cancel', r.partition_id, r."offset" FROM queen._journal_of(r.partition_id, r."offset") k;
+    SELECT k.partition_id, k."offset", 'on_cancel', r_replay.partition_id, r_replay."offset"
+    FROM queen._journal_of(r_replay.partition_id, r_replay."offset") k;
     RETURN true;
 END $$;
 
@@ -54,26 +55,27 @@ CREATE OR REPLACE FUNCTION queen._store_letter_again(r_queue queen.queues, r_let
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_partition_id uuid := queen._same_or_pooled(r_letter.partition_id);
-    r queen._replay;
+    r_replay queen._replay;
 BEGIN
     PERFORM FROM queen._reserve_keys(r_queue.tenant_id, r_queue.name, array_remove(ARRAY[queen._unique_key(r_letter.headers)], NULL));
     PERFORM FROM queen.log_partitions p WHERE p.id = v_partition_id FOR NO KEY UPDATE;
     PERFORM FROM queen.log_dlq d WHERE d.id = r_letter.id FOR UPDATE;
-    r := (queen._reserve_replay_keys(r_queue,
+    r_replay := (queen._reserve_replay_keys(r_queue,
         queen._lock_replays(ARRAY[r_letter.id], ARRAY[v_partition_id], p_only_group => true, p_needs_envelope => false)))[1];
-    IF r.result = 'gone' THEN
-        RETURN r;
-    ELSIF r.result = 'busy' THEN
+    IF r_replay.result = 'gone' THEN
+        RETURN r_replay;
+    ELSIF r_replay.result = 'busy' THEN
         PERFORM queen._raise('55P03', 'another transaction is enqueuing a job with the unique key of the dead letter; try again');
-    ELSIF r.result IS NULL OR r.result = 'duplicate' THEN
-        r.unique_key := CASE WHEN r.result IS NULL THEN r.unique_key END;
-        r := (queen._push_replays(ARRAY[r], r_queue.dedup_window_seconds, p_sealed_payload => NULL))[1];
+    ELSIF r_replay.result IS NULL OR r_replay.result = 'duplicate' THEN
+        r_replay.unique_key := CASE WHEN r_replay.result IS NULL THEN r_replay.unique_key END;
+        r_replay := (queen._push_replays(ARRAY[r_replay], r_queue.dedup_window_seconds, p_sealed_payload => NULL))[1];
     END IF;
-    IF r.result <> 'moved' THEN
-        PERFORM queen._raise('QN409', format('the dead letter cannot be canceled: %s', r.error), 'reference');
+    IF r_replay.result <> 'moved' THEN
+        PERFORM queen._raise('QN409', format('the dead letter cannot be canceled: %s', r_replay.error), 'reference');
     END IF;
-    PERFORM queen._assign_keys(r_queue.tenant_id, r_queue.name, ARRAY[r.unique_key],
-        ARRAY[queen._encode_reference(r_queue.name, r.partition, 'dlq:' || r.dlq_id, r."offset", p_deliver_at => NULL)])
-    WHERE r.unique_key IS NOT NULL;
-    RETURN r;
+    PERFORM queen._assign_keys(r_queue.tenant_id, r_queue.name, ARRAY[r_replay.unique_key],
+        ARRAY[queen._encode_reference(r_queue.name, r_replay.partition, 'dlq:' || r_replay.dlq_id,
+            r_replay."offset", p_deliver_at => NULL)])
+    WHERE r_replay.unique_key IS NOT NULL;
+    RETURN r_replay;
 END $$;

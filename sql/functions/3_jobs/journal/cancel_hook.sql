@@ -119,41 +119,41 @@ END $$;
  *            cancellation.
  * Isolation: READ COMMITTED.
  */
-CREATE OR REPLACE FUNCTION queen._check_cancellation(k queen.job_checks) RETURNS queen.job_checks
+CREATE OR REPLACE FUNCTION queen._check_cancellation(r_check queen.job_checks) RETURNS queen.job_checks
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    j queen.job_row_v2 := queen._latest_status(k.partition_id, k."offset");
-    r_entry queen.job_journal := queen._hook_entry(k.partition_id, k."offset");
-    v_soon timestamptz := least(k.due_at, clock_timestamp() + interval '1 second'); -- for what alerts no watcher
-    r_all_spawns queen.job_checks := k;
+    r_status queen.job_row_v2 := queen._latest_status(r_check.partition_id, r_check."offset");
+    r_entry queen.job_journal := queen._hook_entry(r_check.partition_id, r_check."offset");
+    v_soon timestamptz := least(r_check.due_at, clock_timestamp() + interval '1 second'); -- for what alerts no watcher
+    r_all_spawns queen.job_checks := r_check;
 BEGIN
     r_all_spawns.name := '';
-    k.watched_id := j.partition_id;
-    k.watched_offset := j."offset";
-    k.deadlocked_queue_id := NULL;
-    IF (j.state IN ('canceling', 'canceled')) IS NOT TRUE THEN -- it has completed, or has been redriven or deleted
+    r_check.watched_id := r_status.partition_id;
+    r_check.watched_offset := r_status."offset";
+    r_check.deadlocked_queue_id := NULL;
+    IF (r_status.state IN ('canceling', 'canceled')) IS NOT TRUE THEN -- it has completed, or has been redriven or deleted
         INSERT INTO queen.job_checks (partition_id, "offset", cancels)
-        SELECT k.partition_id, k."offset", true
-        WHERE coalesce(j.state, 'unknown') = 'unknown' AND queen._has_spawns(ROW(k.partition_id, k."offset"));
-        PERFORM queen._end_deferral(k);
+        SELECT r_check.partition_id, r_check."offset", true
+        WHERE coalesce(r_status.state, 'unknown') = 'unknown' AND queen._has_spawns(ROW(r_check.partition_id, r_check."offset"));
+        PERFORM queen._end_deferral(r_check);
         RETURN NULL;
-    ELSIF queen._is_forced(k.partition_id, k."offset") THEN
-        PERFORM queen._force_descendants(k, r_entry.value::json #>> '{}'), queen._end_deferral(k);
+    ELSIF queen._is_forced(r_check.partition_id, r_check."offset") THEN
+        PERFORM queen._force_descendants(r_check, r_entry.value::json #>> '{}'), queen._end_deferral(r_check);
         RETURN NULL;
     ELSIF r_entry.state = 'completed' THEN -- the hook's job has been enqueued
-        RETURN queen._follow_hook(k, j, r_entry);
+        RETURN queen._follow_hook(r_check, r_status, r_entry);
     ELSIF r_entry.state IS NULL THEN
-        k.due_at := CASE WHEN queen._close_canceled_job(k, j) THEN clock_timestamp() ELSE v_soon END;
-    ELSIF queen._is_journal_in_use(k.partition_id, k."offset") THEN
-        k.due_at := v_soon;
+        r_check.due_at := CASE WHEN queen._close_canceled_job(r_check, r_status) THEN clock_timestamp() ELSE v_soon END;
+    ELSIF queen._is_journal_in_use(r_check.partition_id, r_check."offset") THEN
+        r_check.due_at := v_soon;
     ELSIF queen._cancel_children(r_all_spawns) THEN
-        k.due_at := clock_timestamp();
-    ELSIF queen._count_awaited_children(k.partition_id, k."offset") > 0 THEN
-        k.due_at := clock_timestamp() + interval '1 minute'; -- _check_job requests it earlier
+        r_check.due_at := clock_timestamp();
+    ELSIF queen._count_awaited_children(r_check.partition_id, r_check."offset") > 0 THEN
+        r_check.due_at := clock_timestamp() + interval '1 minute'; -- _check_job requests it earlier
     ELSE
-        RETURN queen._follow_hook(k, j, r_entry);
+        RETURN queen._follow_hook(r_check, r_status, r_entry);
     END IF;
-    RETURN k;
+    RETURN r_check;
 END $$;
 
 /*
@@ -161,27 +161,29 @@ END $$;
  *
  * Locks:     the cursor and the open message, so that no ack or renewal of the lease is still to commit.
  */
-CREATE OR REPLACE FUNCTION queen._close_canceled_job(k queen.job_checks, j queen.job_row_v2) RETURNS boolean
+CREATE OR REPLACE FUNCTION queen._close_canceled_job(r_check queen.job_checks, r_status queen.job_row_v2) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    IF queen._has_live_lease(j) THEN
+    IF queen._has_live_lease(r_status) THEN
         RETURN false;
     END IF;
-    PERFORM queen._lock_delivery(j.partition_id, j.consumer_group, j."offset");
-    j := queen._latest_status(k.partition_id, k."offset");
-    IF j.state IN ('canceling', 'canceled') AND NOT queen._has_live_lease(j) THEN
-        PERFORM queen._settle_canceled(j.partition_id, j.consumer_group, j."offset"), queen._close_journal(k.partition_id, k."offset");
+    PERFORM queen._lock_delivery(r_status.partition_id, r_status.consumer_group, r_status."offset");
+    r_status := queen._latest_status(r_check.partition_id, r_check."offset");
+    IF r_status.state IN ('canceling', 'canceled') AND NOT queen._has_live_lease(r_status) THEN
+        PERFORM queen._settle_canceled(r_status.partition_id, r_status.consumer_group, r_status."offset"),
+            queen._close_journal(r_check.partition_id, r_check."offset");
     END IF;
     RETURN true;
 END $$;
 
 -- Reports whether a job has a lease that has not expired.
-CREATE OR REPLACE FUNCTION queen._has_live_lease(j queen.job_row_v2) RETURNS boolean
+CREATE OR REPLACE FUNCTION queen._has_live_lease(r_status queen.job_row_v2) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    c queen.log_consumers := queen._job_delivery(j.partition_id, j.consumer_group, j."offset");
+    r_delivery queen.log_consumers := queen._job_delivery(r_status.partition_id, r_status.consumer_group, r_status."offset");
 BEGIN
-    RETURN (j."offset" BETWEEN c.committed + 1 AND c.batch_end AND c.lease_expires_at > clock_timestamp()) IS TRUE;
+    RETURN (r_status."offset" BETWEEN r_delivery.committed + 1 AND r_delivery.batch_end
+        AND r_delivery.lease_expires_at > clock_timestamp()) IS TRUE;
 END $$;
 
 /*
@@ -189,15 +191,17 @@ END $$;
  *
  * Locks:     the hook's entry; if the cancellation ends, the job's cursor and open message, and the cancellation.
  */
-CREATE OR REPLACE FUNCTION queen._follow_hook(k queen.job_checks, j queen.job_row_v2, r_entry queen.job_journal) RETURNS queen.job_checks
+CREATE OR REPLACE FUNCTION queen._follow_hook(r_check queen.job_checks, r_status queen.job_row_v2, r_entry queen.job_journal)
+RETURNS queen.job_checks
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r_queue queen.queues := (SELECT q FROM queen.queues q WHERE q.id = (SELECT o.queue_id FROM queen._owner(j.partition_id) o));
+    r_queue queen.queues := (
+        SELECT q FROM queen.queues q WHERE q.id = (SELECT o.queue_id FROM queen._owner(r_status.partition_id) o));
     v_reference text := r_entry.value::json #>> '{}';
     r_hook queen.job_row_v2;
 BEGIN
     IF queen._has_hook(r_queue, '.on_cancel') THEN
-        v_reference := coalesce(v_reference, queen._enqueue_cancel_hook(k, j, r_queue));
+        v_reference := coalesce(v_reference, queen._enqueue_cancel_hook(r_check, r_status, r_queue));
         r_hook := queen._job_status(r_queue.tenant_id, v_reference, p_group => NULL);
     END IF;
     -- The child of a canceled hook could still undo the work of the next job.
@@ -206,39 +210,45 @@ BEGIN
         r_hook.state := 'canceling';
     END IF;
     IF (queen._is_holding(r_hook.state) OR r_hook.dead_letter_id IS NOT NULL AND r_hook.state = 'dead_letter') IS NOT TRUE THEN
-        PERFORM queen._end_deferral(k);
+        PERFORM queen._end_deferral(r_check);
         RETURN NULL;
-    ELSIF j.state = 'canceled' OR NOT queen._awaits_cancel_hook(r_queue.id) THEN
-        PERFORM queen._end_deferral(k);
-        k.due_at := k.due_at + interval '1 minute'; -- only retention waits, perhaps for a hook that no worker will ever run
-        RETURN k;
+    ELSIF r_status.state = 'canceled' OR NOT queen._awaits_cancel_hook(r_queue.id) THEN
+        PERFORM queen._end_deferral(r_check);
+        -- Only retention waits, perhaps for a hook that no worker will ever run.
+        r_check.due_at := r_check.due_at + interval '1 minute';
+        RETURN r_check;
     END IF;
     -- No watcher is alerted if a canceled hook's lease or children end, its dead letter or queue is deleted, or the definition changes.
-    k.due_at := least(CASE WHEN r_hook.state = 'canceling' THEN k.due_at END, clock_timestamp() + interval '1 minute');
-    k.deadlocked_queue_id := CASE WHEN r_hook.state = 'dead_letter' THEN r_queue.id END;
+    r_check.due_at := least(CASE WHEN r_hook.state = 'canceling' THEN r_check.due_at END, clock_timestamp() + interval '1 minute');
+    r_check.deadlocked_queue_id := CASE WHEN r_hook.state = 'dead_letter' THEN r_queue.id END;
     -- Retention keeps a job that its group has not passed, so the request is free to watch the hook's job.
-    IF j."offset" > (queen._job_delivery(j.partition_id, j.consumer_group, j."offset")).committed THEN
-        SELECT w.partition_id, w."offset" INTO k.watched_id, k.watched_offset FROM queen._watched_place(r_queue.tenant_id, r_hook) w;
+    IF r_status."offset" > (queen._job_delivery(r_status.partition_id, r_status.consumer_group, r_status."offset")).committed THEN
+        SELECT w.partition_id, w."offset" INTO r_check.watched_id, r_check.watched_offset
+        FROM queen._watched_place(r_queue.tenant_id, r_hook) w;
     END IF;
-    RETURN k;
+    RETURN r_check;
 END $$;
 
 -- Enqueues the job of the hook, and returns its reference. The journal gets that, so that a further request enqueues nothing.
-CREATE OR REPLACE FUNCTION queen._enqueue_cancel_hook(k queen.job_checks, j queen.job_row_v2, r_queue queen.queues) RETURNS text
+CREATE OR REPLACE FUNCTION queen._enqueue_cancel_hook(
+    r_check queen.job_checks, r_status queen.job_row_v2, r_queue queen.queues
+) RETURNS text
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_reference text;
 BEGIN
     SELECT queen._enqueue_hook(r_queue, '.on_cancel', gen_random_uuid(),
-        queen._encode_reference(r_queue.name, queen._partition_name(j.partition_id), queen._id_at(j.partition_id, 0, j."offset"),
-            j."offset", p_deliver_at => NULL),
+        queen._encode_reference(r_queue.name, queen._partition_name(r_status.partition_id),
+            queen._id_at(r_status.partition_id, 0, r_status."offset"), r_status."offset", p_deliver_at => NULL),
         s.payloads[f.i], s.headers[f.i], '{}')
-    INTO STRICT v_reference FROM queen._segment_at(j.partition_id, j."offset") s, queen._frame_position(s, j."offset") f (i);
+    INTO STRICT v_reference
+    FROM queen._segment_at(r_status.partition_id, r_status."offset") s, queen._frame_position(s, r_status."offset") f (i);
     UPDATE queen.job_journal e SET state = 'completed', value = to_json(v_reference)
-    WHERE e.partition_id = k.partition_id AND e."offset" = k."offset" AND e.kind = 'hook' AND e.name = k.name AND e.number = 0;
+    WHERE e.partition_id = r_check.partition_id AND e."offset" = r_check."offset"
+      AND e.kind = 'hook' AND e.name = r_check.name AND e.number = 0;
     -- Through this request, _ancestors leads from the hook's job to the canceled one.
     INSERT INTO queen.job_checks (partition_id, "offset", watched_id, watched_offset)
-    SELECT k.partition_id, k."offset", j.partition_id, j."offset" WHERE j.state = 'canceling';
+    SELECT r_check.partition_id, r_check."offset", r_status.partition_id, r_status."offset" WHERE r_status.state = 'canceling';
     RETURN v_reference;
 END $$;
 
@@ -247,47 +257,50 @@ END $$;
  *
  * Locks:     the cursor, the open message, and then the cancellation.
  */
-CREATE OR REPLACE FUNCTION queen._end_deferral(k queen.job_checks) RETURNS void
+CREATE OR REPLACE FUNCTION queen._end_deferral(r_check queen.job_checks) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r queen.log_cancellations;
+    r_cancellation queen.log_cancellations;
 BEGIN
     -- A loop, because the job can have failed and been redriven before its cancellation committed.
-    FOR r IN
-        SELECT x.* FROM queen._journal_messages(k.partition_id, k."offset") m CROSS JOIN LATERAL (
+    FOR r_cancellation IN
+        SELECT x.* FROM queen._journal_messages(r_check.partition_id, r_check."offset") m CROSS JOIN LATERAL (
             SELECT * FROM queen.log_cancellations y WHERE y.partition_id = m.partition_id AND y."offset" = m.at OFFSET 0) x
         WHERE x.mode <> 'final'
     LOOP
-        PERFORM queen._lock_delivery(r.partition_id, r.consumer_group, r."offset");
+        PERFORM queen._lock_delivery(r_cancellation.partition_id, r_cancellation.consumer_group, r_cancellation."offset");
         UPDATE queen.log_cancellations x SET mode = 'final'
-        WHERE x.partition_id = r.partition_id AND x."offset" = r."offset" AND x.consumer_group = r.consumer_group AND x.mode = 'deferred';
-        PERFORM queen._settle_canceled(r.partition_id, r.consumer_group, r."offset"), queen._record_task_event(r.queue_id, 'changed'),
-            queen._alert_watchers(r.partition_id, r."offset", r."offset");
+        WHERE x.partition_id = r_cancellation.partition_id AND x."offset" = r_cancellation."offset"
+          AND x.consumer_group = r_cancellation.consumer_group AND x.mode = 'deferred';
+        PERFORM queen._settle_canceled(r_cancellation.partition_id, r_cancellation.consumer_group, r_cancellation."offset"),
+            queen._record_task_event(r_cancellation.queue_id, 'changed'),
+            queen._alert_watchers(r_cancellation.partition_id, r_cancellation."offset", r_cancellation."offset");
     END LOOP;
 END $$;
 
 -- Says what the cancellation of a job waits for.
-CREATE OR REPLACE FUNCTION queen._explain_canceling(p_tenant_id uuid, j queen.job_row_v2) RETURNS queen.job_wait_row
+CREATE OR REPLACE FUNCTION queen._explain_canceling(p_tenant_id uuid, r_status queen.job_row_v2) RETURNS queen.job_wait_row
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    k queen._journal_key := queen._journal_of(j.partition_id, j."offset");
-    v_children bigint := queen._count_awaited_children(k.partition_id, k."offset");
-    v_hook text := (queen._hook_entry(k.partition_id, k."offset")).value::json #>> '{}';
-    r queen.job_wait_row;
+    r_journal queen._journal_key := queen._journal_of(r_status.partition_id, r_status."offset");
+    v_children bigint := queen._count_awaited_children(r_journal.partition_id, r_journal."offset");
+    v_hook text := (queen._hook_entry(r_journal.partition_id, r_journal."offset")).value::json #>> '{}';
+    r_reason queen.job_wait_row;
 BEGIN
-    IF queen._has_live_lease(j) THEN
-        RETURN queen._job_wait('running', CASE WHEN queen._is_deferred(j.partition_id, j.consumer_group, j."offset")
+    IF queen._has_live_lease(r_status) THEN
+        RETURN queen._job_wait('running',
+            CASE WHEN queen._is_deferred(r_status.partition_id, r_status.consumer_group, r_status."offset")
             THEN 'Its cancellation waits for what is running to end by itself.'
             ELSE 'Its cancellation waits for its handler to stop.' END);
-    ELSIF NOT queen._is_canceled(j.partition_id, j.consumer_group, j."offset") THEN
+    ELSIF NOT queen._is_canceled(r_status.partition_id, r_status.consumer_group, r_status."offset") THEN
         RETURN queen._job_wait('hook', 'It has expired. Its hook on_cancel is enqueued when a worker asks for jobs, or when you cancel it.');
     ELSIF v_hook IS NOT NULL THEN
-        r := queen._job_wait('hook', CASE (queen._job_status(p_tenant_id, v_hook, p_group => NULL)).state
+        r_reason := queen._job_wait('hook', CASE (queen._job_status(p_tenant_id, v_hook, p_group => NULL)).state
             WHEN 'dead_letter' THEN 'Its cancellation is stuck, because the job of its hook on_cancel is a dead letter. '
                 'Redrive, cancel or delete that job.'
             ELSE 'Its cancellation waits for the job of its hook on_cancel.' END);
-        r.blocked_by := v_hook;
-        RETURN r;
+        r_reason.blocked_by := v_hook;
+        RETURN r_reason;
     ELSIF v_children > 0 THEN
         RETURN queen._job_wait('children', format('Its cancellation waits for %s of its children to end.', v_children));
     END IF;

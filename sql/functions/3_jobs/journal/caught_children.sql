@@ -13,18 +13,20 @@ BEGIN
     RETURN (
         SELECT bool_and(CASE
             WHEN (
-                SELECT w.state <> 'waiting' AND NOT w.reopened FROM queen.job_journal w
-                WHERE w.partition_id = p.partition_id AND w."offset" = p."offset" AND w.kind = 'child_wait' AND w.name = p.name
-                ORDER BY w.number DESC LIMIT 1) THEN true
-            WHEN queen._is_forgotten(p.partition_id, p."offset", p.name) THEN true
-            WHEN (queen._latest_status(p.partition_id, p."offset")).state IN ('canceling', 'canceled') THEN true
+                SELECT wait.state <> 'waiting' AND NOT wait.reopened FROM queen.job_journal wait
+                WHERE wait.partition_id = spawn.partition_id AND wait."offset" = spawn."offset"
+                  AND wait.kind = 'child_wait' AND wait.name = spawn.name
+                ORDER BY wait.number DESC LIMIT 1) THEN true
+            WHEN queen._is_forgotten(spawn.partition_id, spawn."offset", spawn.name) THEN true
+            WHEN (queen._latest_status(spawn.partition_id, spawn."offset")).state IN ('canceling', 'canceled') THEN true
             ELSE p_depth < 100 AND EXISTS (
-                SELECT FROM queen._journal_messages(p.partition_id, p."offset") m CROSS JOIN LATERAL (
-                    SELECT x.caught FROM queen.log_dlq x WHERE x.partition_id = m.partition_id AND x."offset" = m.at OFFSET 0) d
-                WHERE d.caught OR queen._is_caught(m.partition_id, m.at, p_depth + 1)) END)
+                SELECT FROM queen._journal_messages(spawn.partition_id, spawn."offset") message CROSS JOIN LATERAL (
+                    SELECT x.caught FROM queen.log_dlq x
+                    WHERE x.partition_id = message.partition_id AND x."offset" = message.at OFFSET 0) letter
+                WHERE letter.caught OR queen._is_caught(message.partition_id, message.at, p_depth + 1)) END)
         FROM (
             SELECT DISTINCT k.partition_id, k."offset", k.name FROM queen.job_checks k
-            WHERE k.watched_id = p_partition_id AND k.watched_offset = p_offset AND (k.item > 0 AND p_offset >= 0) IS TRUE) p
+            WHERE k.watched_id = p_partition_id AND k.watched_offset = p_offset AND (k.item > 0 AND p_offset >= 0) IS TRUE) spawn
     ) IS TRUE;
 END $$;
 
@@ -47,10 +49,11 @@ BEGIN
 END $$;
 
 -- Returns the reason why a bulk redrive leaves a dead letter out, or NULL.
-CREATE OR REPLACE FUNCTION queen._caught_error(d queen.log_dlq) RETURNS text
+CREATE OR REPLACE FUNCTION queen._caught_error(r_letter queen.log_dlq) RETURNS text
 LANGUAGE sql STABLE AS $$
-    SELECT CASE WHEN strpos(d.headers, 'regent-parent') > 0 AND queen._continues_job(d.partition_id, d.consumer_group)
-        THEN CASE WHEN d.caught OR queen._is_caught(d.partition_id, d."offset") THEN
+    SELECT CASE WHEN strpos(r_letter.headers, 'regent-parent') > 0
+        AND queen._continues_job(r_letter.partition_id, r_letter.consumer_group)
+        THEN CASE WHEN r_letter.caught OR queen._is_caught(r_letter.partition_id, r_letter."offset") THEN
         'its parent has continued without it; to run it anyway, redrive it alone or use includeCaught (--include-caught)' END END
 $$;
 
@@ -58,16 +61,16 @@ $$;
 CREATE OR REPLACE FUNCTION queen._keep_caught(p_replays queen._replay[]) RETURNS queen._replay[]
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    r record;
+    r_caught record;
 BEGIN
-    FOR r IN
-        SELECT u.item, d.error FROM unnest(p_replays) u CROSS JOIN LATERAL (
-            SELECT queen._caught_error(x) AS error FROM queen.log_dlq x WHERE x.id = u.dlq_id OFFSET 0) d
-        WHERE d.error IS NOT NULL AND u.result IS DISTINCT FROM 'duplicate'
+    FOR r_caught IN
+        SELECT replay.item, letter.error FROM unnest(p_replays) replay CROSS JOIN LATERAL (
+            SELECT queen._caught_error(x) AS error FROM queen.log_dlq x WHERE x.id = replay.dlq_id OFFSET 0) letter
+        WHERE letter.error IS NOT NULL AND replay.result IS DISTINCT FROM 'duplicate'
     LOOP
-        p_replays[r.item].result := 'caught';
-        p_replays[r.item].code := NULL;
-        p_replays[r.item].error := r.error;
+        p_replays[r_caught.item].result := 'caught';
+        p_replays[r_caught.item].code := NULL;
+        p_replays[r_caught.item].error := r_caught.error;
     END LOOP;
     RETURN p_replays;
 END $$;
@@ -81,16 +84,16 @@ CREATE OR REPLACE FUNCTION queen._count_caught(p_ids uuid[]) RETURNS bigint
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN (
-        SELECT coalesce(sum(g.letters), 0)
+        SELECT coalesce(sum(spawn.letters), 0)
         FROM (
-            SELECT count(*) AS letters, (array_agg(d.id))[1] AS id
-            FROM unnest(p_ids) u (id) CROSS JOIN LATERAL (
+            SELECT count(*) AS letters, (array_agg(letter.id))[1] AS id
+            FROM unnest(p_ids) given (id) CROSS JOIN LATERAL (
                 SELECT x.id, x.caught, ARRAY(
                     SELECT concat_ws('/', k.partition_id, k."offset", k.name) FROM queen.job_checks k
                     WHERE k.watched_id = x.partition_id AND k.watched_offset = x."offset" AND (k.item > 0) IS TRUE) AS spawns
-                FROM queen.log_dlq x WHERE x.id = u.id AND strpos(x.headers, 'regent-parent') > 0
-                  AND queen._continues_job(x.partition_id, x.consumer_group) OFFSET 0) d
-            GROUP BY d.caught, d.spawns
-        ) g
-        WHERE (SELECT queen._caught_error(x) IS NOT NULL FROM queen.log_dlq x WHERE x.id = g.id));
+                FROM queen.log_dlq x WHERE x.id = given.id AND strpos(x.headers, 'regent-parent') > 0
+                  AND queen._continues_job(x.partition_id, x.consumer_group) OFFSET 0) letter
+            GROUP BY letter.caught, letter.spawns
+        ) spawn
+        WHERE (SELECT queen._caught_error(x) IS NOT NULL FROM queen.log_dlq x WHERE x.id = spawn.id));
 END $$;

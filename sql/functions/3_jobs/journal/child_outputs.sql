@@ -1,15 +1,16 @@
 -- A completed wait carries the outputs of its children if they are few and small. Otherwise a job that awaits one child after another
 -- would request each earlier output again in every run.
 
--- Returns the size with which the outputs of a wait count toward a response, or NULL if the entry e is to have none.
-CREATE OR REPLACE FUNCTION queen._inline_bytes(e queen.job_journal) RETURNS bigint
+-- Returns the size with which the outputs of a wait count toward a response, or NULL if it is to have none.
+CREATE OR REPLACE FUNCTION queen._inline_bytes(r_wait queen.job_journal) RETURNS bigint
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN (
         SELECT n.output_bytes + 500 * n.completed -- for an envelope, and the reading of a row
         FROM queen.job_child_counts n
-        WHERE n.partition_id = e.partition_id AND n."offset" = e."offset" AND n.name = e.name AND e.kind = 'child_wait'
-          AND e.state = 'completed' AND n.completed <= 100 AND n.output_bytes <= 1048576);
+        WHERE n.partition_id = r_wait.partition_id AND n."offset" = r_wait."offset"
+          AND n.name = r_wait.name AND r_wait.kind = 'child_wait'
+          AND r_wait.state = 'completed' AND n.completed <= 100 AND n.output_bytes <= 1048576);
 END $$;
 
 /*
@@ -17,16 +18,16 @@ END $$;
  *
  * Bounds:    100 children, with 1 MiB of outputs.
  */
-CREATE OR REPLACE FUNCTION queen._document_with_outputs(e queen.job_journal) RETURNS json
+CREATE OR REPLACE FUNCTION queen._document_with_outputs(r_wait queen.job_journal) RETURNS json
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    v_counts json := e.value;
-    v_document json := queen._entry_document(e);
+    v_counts json := r_wait.value;
+    v_document json := queen._entry_document(r_wait);
 BEGIN
     RETURN coalesce((
         SELECT (left(v_document::text, -1) || ',"outputs":[' || string_agg(c.output, ',' ORDER BY c.item) || ']}')::json
         FROM queen.job_children c
-        WHERE c.partition_id = e.partition_id AND c."offset" = e."offset" AND c.name = e.name AND c.item <= 100
+        WHERE c.partition_id = r_wait.partition_id AND c."offset" = r_wait."offset" AND c.name = r_wait.name AND c.item <= 100
           AND (v_counts ->> 'failed' = '0' AND c.item <= (v_counts ->> 'completed')::integer) IS TRUE
         HAVING count(c.output) = (v_counts ->> 'completed')::integer), v_document);
 END $$;

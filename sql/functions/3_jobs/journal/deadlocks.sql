@@ -8,45 +8,48 @@
 CREATE OR REPLACE FUNCTION queen._held_up_by(p_partition_id uuid, p_offset bigint) RETURNS SETOF queen.job_checks
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    q queen.queues := (SELECT x FROM queen.queues x WHERE x.id = (SELECT o.queue_id FROM queen._owner(p_partition_id) o));
+    r_queue queen.queues := (SELECT x FROM queen.queues x WHERE x.id = (SELECT o.queue_id FROM queen._owner(p_partition_id) o));
     v_key text := (SELECT queen._unique_key(s.headers[queen._frame_position(s, p_offset)])
         FROM queen._segment_at(p_partition_id, p_offset) s);
 BEGIN
     RETURN QUERY
-    (SELECT * FROM queen._watchers(p_partition_id, p_offset, CASE WHEN q.ordered THEN 9223372036854775807 ELSE p_offset END) w
+    (SELECT * FROM queen._watchers(p_partition_id, p_offset, CASE WHEN r_queue.ordered THEN 9223372036854775807 ELSE p_offset END) w
      WHERE w.item > 0 LIMIT 100)
     UNION ALL
     SELECT w.* FROM (
         SELECT queen._job_hash(t.tenant_id, t.queue, t.partition, t.transaction_id) AS hash FROM queen.log_timers t
-        WHERE t.tenant_id = q.tenant_id AND t.queue = q.name AND t.unique_key = v_key AND t.key_role = 'awaits' LIMIT 100) t
+        WHERE t.tenant_id = r_queue.tenant_id AND t.queue = r_queue.name AND t.unique_key = v_key
+          AND t.key_role = 'awaits' LIMIT 100) t
     CROSS JOIN LATERAL queen._watchers(queen._timer_place(), t.hash, t.hash) w
     WHERE w.item > 0;
 END $$;
 
 /*
- * Reports whether the job that k watches waits for itself, through children and their keys, and without a timeout. It searches
+ * Reports whether the job that a check watches waits for itself, through children and their keys, and without a timeout. It searches
  * among the jobs that wait for this one, because those are few even if it has a million children.
  *
  * Bounds:    100 jobs.
  */
-CREATE OR REPLACE FUNCTION queen._is_deadlocked(k queen.job_checks) RETURNS boolean
+CREATE OR REPLACE FUNCTION queen._is_deadlocked(r_check queen.job_checks) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN (
         WITH RECURSIVE waiting (partition_id, at, is_start) AS (
-            SELECT k.watched_id, k.watched_offset, false
+            SELECT r_check.watched_id, r_check.watched_offset, false
             UNION
-            SELECT own.watched_id, own.watched_offset, (parent.partition_id, parent."offset") = (k.partition_id, k."offset")
-            FROM waiting j
-            CROSS JOIN LATERAL (SELECT DISTINCT c.partition_id, c."offset", c.name FROM queen._held_up_by(j.partition_id, j.at) c) parent
+            SELECT own.watched_id, own.watched_offset,
+                (parent.partition_id, parent."offset") = (r_check.partition_id, r_check."offset")
+            FROM waiting job
+            CROSS JOIN LATERAL (
+                SELECT DISTINCT c.partition_id, c."offset", c.name FROM queen._held_up_by(job.partition_id, job.at) c) parent
             LEFT JOIN LATERAL (
                 SELECT x.watched_id, x.watched_offset FROM queen.job_checks x
                 WHERE x.partition_id = parent.partition_id AND x."offset" = parent."offset" AND x.name = '' AND x.item = 0
                   AND num_nulls(x.watched_id) = 0 LIMIT 1) own ON true
-            WHERE j.partition_id IS NOT NULL AND (
-                SELECT true FROM queen.job_journal w
-                WHERE w.partition_id = parent.partition_id AND w."offset" = parent."offset" AND w.state = 'waiting'
-                  AND (w.kind = 'child_wait' AND w.name = parent.name AND w.until IS NULL) IS TRUE LIMIT 1)
+            WHERE job.partition_id IS NOT NULL AND (
+                SELECT true FROM queen.job_journal wait
+                WHERE wait.partition_id = parent.partition_id AND wait."offset" = parent."offset" AND wait.state = 'waiting'
+                  AND (wait.kind = 'child_wait' AND wait.name = parent.name AND wait.until IS NULL) IS TRUE LIMIT 1)
         )
-        SELECT bool_or(j.is_start) FROM (SELECT * FROM waiting LIMIT 100) j);
+        SELECT bool_or(job.is_start) FROM (SELECT * FROM waiting LIMIT 100) job);
 END $$;

@@ -25,20 +25,22 @@ LANGUAGE sql STABLE AS $$
 $$;
 
 -- Returns an entry as the API has it. A wait for a signal or for the mailbox has no copy of the value that it has received.
-CREATE OR REPLACE FUNCTION queen._entry_document(e queen.job_journal, p_children json DEFAULT NULL) RETURNS json
+CREATE OR REPLACE FUNCTION queen._entry_document(r_entry queen.job_journal, p_children json DEFAULT NULL) RETURNS json
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    IF e.kind = 'signal_wait' AND e.state = 'completed' THEN
-        SELECT s.value, s.encrypted INTO e.value, e.encrypted FROM queen._entry(e.partition_id, e."offset", 'signal', e.name, 0) s;
-    ELSIF e.kind = 'mailbox_wait' AND e.state = 'completed' THEN
-        SELECT v.value, v.encrypted INTO e.value, e.encrypted
-        FROM queen._entry(e.partition_id, e."offset", 'mailbox_value', e.value::json #>> '{}', 0) v;
+    IF r_entry.kind = 'signal_wait' AND r_entry.state = 'completed' THEN
+        SELECT s.value, s.encrypted INTO r_entry.value, r_entry.encrypted
+        FROM queen._entry(r_entry.partition_id, r_entry."offset", 'signal', r_entry.name, 0) s;
+    ELSIF r_entry.kind = 'mailbox_wait' AND r_entry.state = 'completed' THEN
+        SELECT v.value, v.encrypted INTO r_entry.value, r_entry.encrypted
+        FROM queen._entry(r_entry.partition_id, r_entry."offset", 'mailbox_value', r_entry.value::json #>> '{}', 0) v;
     END IF;
-    RETURN queen._with_json_member(json_build_object('kind', e.kind, 'name', e.name, 'number', e.number, 'state', e.state, 'error', e.error,
-        'errorType', e.error_type, 'errors', e.errors, 'call', CASE WHEN NOT queen._is_sent(e.kind) THEN nullif(queen._call_of(e), 0) END,
-        'createdAt', queen._utc_ms(e.created_at), 'endedAt', CASE WHEN e.ended_at IS NOT NULL THEN queen._utc_ms(e.ended_at) END,
-        'until', CASE WHEN e.until IS NOT NULL THEN queen._utc_ms(e.until) END,
-        'children', p_children, 'encrypted', nullif(e.encrypted, false)), 'value', e.value);
+    RETURN queen._with_json_member(json_build_object('kind', r_entry.kind, 'name', r_entry.name, 'number', r_entry.number,
+        'state', r_entry.state, 'error', r_entry.error, 'errorType', r_entry.error_type, 'errors', r_entry.errors,
+        'call', CASE WHEN NOT queen._is_sent(r_entry.kind) THEN nullif(queen._call_of(r_entry), 0) END,
+        'createdAt', queen._utc_ms(r_entry.created_at), 'endedAt', CASE WHEN r_entry.ended_at IS NOT NULL THEN queen._utc_ms(r_entry.ended_at) END,
+        'until', CASE WHEN r_entry.until IS NOT NULL THEN queen._utc_ms(r_entry.until) END,
+        'children', p_children, 'encrypted', nullif(r_entry.encrypted, false)), 'value', r_entry.value);
 END $$;
 
 /*
@@ -46,14 +48,14 @@ END $$;
  *
  * Bounds:    the children that have ended without completing.
  */
-CREATE OR REPLACE FUNCTION queen._children_document(e queen.job_journal) RETURNS json
+CREATE OR REPLACE FUNCTION queen._children_document(r_entry queen.job_journal) RETURNS json
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN (
         SELECT to_json(d) FROM (
             SELECT c.*, CASE WHEN c.failed > 0 THEN (
                 SELECT nullif(count(*) FILTER (WHERE x.state = 'canceled'), 0) FROM queen.job_children x
-                WHERE x.partition_id = e.partition_id AND x."offset" = e."offset" AND x.name = e.name
+                WHERE x.partition_id = r_entry.partition_id AND x."offset" = r_entry."offset" AND x.name = r_entry.name
                   AND x.state NOT IN ('unfinished', 'completed')) END AS canceled
-            FROM queen._child_counts(e.partition_id, e."offset", e.name) c WHERE e.kind = 'spawn') d);
+            FROM queen._child_counts(r_entry.partition_id, r_entry."offset", r_entry.name) c WHERE r_entry.kind = 'spawn') d);
 END $$;

@@ -27,31 +27,31 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._value_entry(p_kind text, p_name text, p_value json, p_encrypted boolean) RETURNS queen.job_journal
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r queen.job_journal;
+    r_entry queen.job_journal;
 BEGIN
-    r.kind := p_kind;
-    r.name := p_name;
-    r.state := 'completed';
-    r.value := p_value;
-    r.encrypted := p_encrypted AND json_typeof(p_value) <> 'null';
+    r_entry.kind := p_kind;
+    r_entry.name := p_name;
+    r_entry.state := 'completed';
+    r_entry.value := p_value;
+    r_entry.encrypted := p_encrypted AND json_typeof(p_value) <> 'null';
     IF p_name = '' OR queen._is_bad_name(p_name) THEN
         PERFORM queen._check_entry_name(p_name);
     ELSIF p_value IS NULL THEN
         PERFORM queen._raise('QN400', 'value must not be null; write the JSON null', 'value');
-    ELSIF r.encrypted AND NOT queen._are_envelopes(ARRAY[r.value]) THEN
+    ELSIF r_entry.encrypted AND NOT queen._are_envelopes(ARRAY[r_entry.value]) THEN
         PERFORM queen._raise('QN409', format('the queue is encrypted, so a %s in a transaction must have the value null', p_kind), 'value');
-    ELSIF queen._value_bytes(r.value, r.encrypted) > 1048576 THEN
+    ELSIF queen._value_bytes(r_entry.value, r_entry.encrypted) > 1048576 THEN
         PERFORM queen._raise('QN413', format('the value of %s %s is larger than 1 MiB', p_kind, to_json(p_name)), 'value');
-    ELSIF strpos(r.value, E'\\u') > 0 THEN
+    ELSIF strpos(r_entry.value, E'\\u') > 0 THEN
         PERFORM queen._check_surrogates(ARRAY[p_value]);
     END IF;
-    RETURN r;
+    RETURN r_entry;
 END $$;
 
 -- Returns the place of an entry among the calls of its job's function. The function is inlined, and job_journal_call_idx has its result.
-CREATE OR REPLACE FUNCTION queen._call_of(e queen.job_journal) RETURNS integer
+CREATE OR REPLACE FUNCTION queen._call_of(r_entry queen.job_journal) RETURNS integer
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
-    SELECT coalesce(e.call_number, e.position)
+    SELECT coalesce(r_entry.call_number, r_entry.position)
 $$;
 
 /*
@@ -80,35 +80,36 @@ END $$;
  * Positions are in the order of writing. Each entry has the totals up to itself, so the limits need no count and no lock.
  * Concurrent entries miss each other, which an occasional count corrects.
  */
-CREATE OR REPLACE FUNCTION queen._next_entry(p_partition_id uuid, p_offset bigint, r queen.job_journal, p_bytes integer)
+CREATE OR REPLACE FUNCTION queen._next_entry(p_partition_id uuid, p_offset bigint, r_entry queen.job_journal, p_bytes integer)
 RETURNS queen.job_journal
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    SELECT e.position, e.total_bytes INTO r.position, r.total_bytes FROM queen.job_journal e
+    SELECT e.position, e.total_bytes INTO r_entry.position, r_entry.total_bytes FROM queen.job_journal e
     WHERE e.partition_id = p_partition_id AND e."offset" = p_offset AND e.position > 0
     ORDER BY e.position DESC LIMIT 1;
-    IF r.position % 100 = 0 OR p_bytes > 16384 THEN
-        SELECT greatest(r.position, count(*)), greatest(r.total_bytes, sum(queen._value_bytes(e.value, e.encrypted)))
-        INTO r.position, r.total_bytes FROM queen.job_journal e
-        WHERE e.partition_id = p_partition_id AND e."offset" = p_offset AND e.position > 0 AND (e.kind, e.name) <> ('step', r.name);
+    IF r_entry.position % 100 = 0 OR p_bytes > 16384 THEN
+        SELECT greatest(r_entry.position, count(*)), greatest(r_entry.total_bytes, sum(queen._value_bytes(e.value, e.encrypted)))
+        INTO r_entry.position, r_entry.total_bytes FROM queen.job_journal e
+        WHERE e.partition_id = p_partition_id AND e."offset" = p_offset AND e.position > 0
+          AND (e.kind, e.name) <> ('step', r_entry.name);
     END IF;
-    r.partition_id := p_partition_id;
-    r."offset" := p_offset;
-    r.position := coalesce(r.position, 0) + 1;
-    r.total_bytes := coalesce(r.total_bytes, 0) + p_bytes;
-    r.created_at := coalesce(r.created_at, clock_timestamp());
-    r.number := coalesce(r.number, 0);
-    r.encrypted := r.encrypted IS TRUE;
-    RETURN r;
+    r_entry.partition_id := p_partition_id;
+    r_entry."offset" := p_offset;
+    r_entry.position := coalesce(r_entry.position, 0) + 1;
+    r_entry.total_bytes := coalesce(r_entry.total_bytes, 0) + p_bytes;
+    r_entry.created_at := coalesce(r_entry.created_at, clock_timestamp());
+    r_entry.number := coalesce(r_entry.number, 0);
+    r_entry.encrypted := r_entry.encrypted IS TRUE;
+    RETURN r_entry;
 END $$;
 
 -- Raises QN413 if a new entry, whose value has p_bytes, exceeds the limits of a journal.
-CREATE OR REPLACE FUNCTION queen._check_journal_size(r queen.job_journal, p_bytes integer) RETURNS void
+CREATE OR REPLACE FUNCTION queen._check_journal_size(r_entry queen.job_journal, p_bytes integer) RETURNS void
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    IF r.position > queen._max_entries() THEN
+    IF r_entry.position > queen._max_entries() THEN
         PERFORM queen._raise('QN413', 'the job has more than 10000 steps, waits, signals and spawns; move work to child jobs', 'name');
-    ELSIF p_bytes > 0 AND r.total_bytes > 16777216 THEN
+    ELSIF p_bytes > 0 AND r_entry.total_bytes > 16777216 THEN
         PERFORM queen._raise('QN413', 'the values of the job''s steps and signals have more than 16 MiB in all', 'value');
     END IF;
 END $$;
@@ -120,24 +121,29 @@ END $$;
  * Locks:     the new row. It waits for a transaction that is adding the same one.
  * Raises:    QN400 for an invalid p_call; QN413 if the journal is full.
  */
-CREATE OR REPLACE FUNCTION queen._add_entry(p_partition_id uuid, p_offset bigint, r queen.job_journal, p_bytes integer, p_call integer)
+CREATE OR REPLACE FUNCTION queen._add_entry(
+    p_partition_id uuid, p_offset bigint, r_entry queen.job_journal, p_bytes integer, p_call integer
+)
 RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    r := queen._next_entry(p_partition_id, p_offset, r, p_bytes);
+    r_entry := queen._next_entry(p_partition_id, p_offset, r_entry, p_bytes);
     INSERT INTO queen.job_journal (partition_id, "offset", created_at, ended_at, until, number, position, total_bytes, encrypted,
         reopened, kind, name, state, error, value, call_number)
-    VALUES (r.partition_id, r."offset", r.created_at, r.ended_at, r.until, r.number, r.position, r.total_bytes, r.encrypted,
-        false, r.kind, r.name, r.state, r.error, r.value, queen._call_number(p_partition_id, p_offset, r.kind, p_call))
+    VALUES (r_entry.partition_id, r_entry."offset", r_entry.created_at, r_entry.ended_at, r_entry.until,
+        r_entry.number, r_entry.position, r_entry.total_bytes, r_entry.encrypted,
+        false, r_entry.kind, r_entry.name, r_entry.state, r_entry.error, r_entry.value,
+        queen._call_number(p_partition_id, p_offset, r_entry.kind, p_call))
     ON CONFLICT DO NOTHING;
     IF NOT FOUND THEN
         -- The position of an open entry from release 9 counts signals too, so it could exceed the numbers of the next calls.
         UPDATE queen.job_journal e SET call_number = p_call
-        WHERE p_call > 0 AND e.partition_id = p_partition_id AND e."offset" = p_offset AND e.kind = r.kind AND e.name = r.name
-          AND e.number = r.number AND (e.call_number IS NULL AND e.state IN ('waiting', 'started')) IS TRUE;
+        WHERE p_call > 0 AND e.partition_id = p_partition_id AND e."offset" = p_offset
+          AND e.kind = r_entry.kind AND e.name = r_entry.name
+          AND e.number = r_entry.number AND (e.call_number IS NULL AND e.state IN ('waiting', 'started')) IS TRUE;
         RETURN false;
     END IF;
-    PERFORM queen._check_journal_size(r, p_bytes);
+    PERFORM queen._check_journal_size(r_entry, p_bytes);
     RETURN true;
 END $$;
 

@@ -19,13 +19,13 @@ LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();
-    j queen._held_job := queen._leased_job(p_partition_id, p_offset, p_lease_id, p_group, p_tenant_id => NULL);
+    r_job queen._held_job := queen._leased_job(p_partition_id, p_offset, p_lease_id, p_group, p_tenant_id => NULL);
 BEGIN
-    IF (queen._store_own_result(j, p_name, p_value, p_call)).begun_xid IS DISTINCT FROM pg_current_xact_id()::text::bigint THEN
+    IF (queen._store_own_result(r_job, p_name, p_value, p_call)).begun_xid IS DISTINCT FROM pg_current_xact_id()::text::bigint THEN
         PERFORM queen._refuse_own_commit(p_name);
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);
-    RETURN j.canceled;
+    RETURN r_job.canceled;
 END $$;
 COMMENT ON FUNCTION queen.finish_step_v2(uuid, bigint, text, text, json, integer, text) IS
 'Like record_result_v1, for a step that begin_step_v1 has begun. It raises QN400 if the transaction has ended in between. '

@@ -48,18 +48,18 @@ END $$;
  * Locks:     the arrival, timer, delivery or dead letter of the hook's job; see cancel_job_v2.
  * Bounds:    the children that have not ended.
  */
-CREATE OR REPLACE FUNCTION queen._force_descendants(k queen.job_checks, p_hook text) RETURNS void
+CREATE OR REPLACE FUNCTION queen._force_descendants(r_check queen.job_checks, p_hook text) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    PERFORM FROM queen._journal_owner(k.partition_id, k."offset") o,
+    PERFORM FROM queen._journal_owner(r_check.partition_id, r_check."offset") o,
         queen.cancel_job_v2(p_hook, p_force => true, p_tenant_id => o.tenant_id)
     WHERE p_hook IS NOT NULL;
     INSERT INTO queen.job_checks (partition_id, "offset", name, item, cancels)
     SELECT DISTINCT child.partition_id, child."offset", child.name, child.item, true FROM queen.job_checks child
-    WHERE child.partition_id = k.partition_id AND child."offset" = k."offset" AND (child.item > 0) IS TRUE
+    WHERE child.partition_id = r_check.partition_id AND child."offset" = r_check."offset" AND (child.item > 0) IS TRUE
       AND (
         SELECT true FROM queen.log_cancellations x
         WHERE x.partition_id = child.watched_id AND x."offset" = child.watched_offset AND x.consumer_group IN ('', '__QUEUE_MODE__', 'tasks')
         LIMIT 1);
-    INSERT INTO queen.job_checks (partition_id, "offset") VALUES (k.partition_id, k."offset");
+    INSERT INTO queen.job_checks (partition_id, "offset") VALUES (r_check.partition_id, r_check."offset");
 END $$;

@@ -6,13 +6,14 @@
  * new children cannot overtake the old ones. The entry's position 0 keeps it out of all lists.
  */
 
--- Forgets a spawn, whose entry e the caller has deleted.
-CREATE OR REPLACE FUNCTION queen._forget_spawn(e queen.job_journal) RETURNS void
+-- Forgets a spawn, whose entry the caller has deleted.
+CREATE OR REPLACE FUNCTION queen._forget_spawn(r_spawn_entry queen.job_journal) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     INSERT INTO queen.job_journal (partition_id, "offset", created_at, number, position, total_bytes, encrypted, reopened, kind, name, state)
-    VALUES (e.partition_id, e."offset", clock_timestamp(), 0, 0, 0, false, false, 'rewind', e.name, 'waiting');
-    INSERT INTO queen.job_checks (partition_id, "offset", name) VALUES (e.partition_id, e."offset", 'rewind');
+    VALUES (r_spawn_entry.partition_id, r_spawn_entry."offset", clock_timestamp(), 0, 0, 0, false, false,
+        'rewind', r_spawn_entry.name, 'waiting');
+    INSERT INTO queen.job_checks (partition_id, "offset", name) VALUES (r_spawn_entry.partition_id, r_spawn_entry."offset", 'rewind');
 END $$;
 
 -- Reports whether a rewind has forgotten the spawn with this name, and the job has not started it afresh.
@@ -36,35 +37,36 @@ $$;
  *            _delete_spawn_step.
  * Bounds:    as one of those, and the failed children of each spawn that has no unfinished ones.
  */
-CREATE OR REPLACE FUNCTION queen._check_rewind(k queen.job_checks) RETURNS queen.job_checks
+CREATE OR REPLACE FUNCTION queen._check_rewind(r_check queen.job_checks) RETURNS queen.job_checks
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r_spawn queen.job_checks := k;
+    r_spawn queen.job_checks := r_check;
     v_waits boolean := false;
 BEGIN
-    FOR r_spawn.name IN SELECT s.name FROM queen._forgotten_spawns(k.partition_id, k."offset") s LOOP
-        PERFORM FROM queen.job_spawns s WHERE s.partition_id = k.partition_id AND s."offset" = k."offset" AND s.name = r_spawn.name FOR UPDATE;
+    FOR r_spawn.name IN SELECT s.name FROM queen._forgotten_spawns(r_check.partition_id, r_check."offset") s LOOP
+        PERFORM FROM queen.job_spawns s
+        WHERE s.partition_id = r_check.partition_id AND s."offset" = r_check."offset" AND s.name = r_spawn.name FOR UPDATE;
         IF queen._cancel_children(r_spawn) THEN
             NULL;
         ELSIF NOT queen._has_spawn_ended(r_spawn) THEN
             v_waits := true;
             CONTINUE;
         ELSIF queen._delete_spawn_step(r_spawn) THEN
-            INSERT INTO queen.job_checks (partition_id, "offset") VALUES (k.partition_id, k."offset"); -- it wakes the job
+            INSERT INTO queen.job_checks (partition_id, "offset") VALUES (r_check.partition_id, r_check."offset"); -- it wakes the job
         END IF;
-        k.due_at := clock_timestamp();
-        RETURN k;
+        r_check.due_at := clock_timestamp();
+        RETURN r_check;
     END LOOP;
-    RETURN CASE WHEN v_waits THEN k END;
+    RETURN CASE WHEN v_waits THEN r_check END;
 END $$;
 
 -- Reports whether the children of the spawn k.name have ended. A cancellation or redrive that has not been checked can undo that.
-CREATE OR REPLACE FUNCTION queen._has_spawn_ended(k queen.job_checks) RETURNS boolean
+CREATE OR REPLACE FUNCTION queen._has_spawn_ended(r_check queen.job_checks) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    RETURN (SELECT c.unfinished = 0 FROM queen._child_counts(k.partition_id, k."offset", k.name) c) AND NOT EXISTS (
+    RETURN (SELECT c.unfinished = 0 FROM queen._child_counts(r_check.partition_id, r_check."offset", r_check.name) c) AND NOT EXISTS (
         SELECT FROM queen.job_checks x
-        WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.name = k.name
+        WHERE x.partition_id = r_check.partition_id AND x."offset" = r_check."offset" AND x.name = r_check.name
           AND (x.item > 0 AND (x.cancels OR x.redriven)) IS TRUE);
 END $$;
 
@@ -74,7 +76,7 @@ END $$;
  * Locks:     those rows; the dead letters SKIP LOCKED.
  * Bounds:    1,000 children.
  */
-CREATE OR REPLACE FUNCTION queen._delete_spawn_step(k queen.job_checks) RETURNS boolean
+CREATE OR REPLACE FUNCTION queen._delete_spawn_step(r_check queen.job_checks) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_items integer[];
@@ -82,7 +84,8 @@ BEGIN
     WITH children AS (
         DELETE FROM queen.job_children c WHERE c.ctid = ANY (ARRAY(
             SELECT x.ctid FROM queen.job_children x
-            WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.name = k.name ORDER BY x.item LIMIT 1000))
+            WHERE x.partition_id = r_check.partition_id AND x."offset" = r_check."offset" AND x.name = r_check.name
+            ORDER BY x.item LIMIT 1000))
         RETURNING c.item, c.key
     ), keys AS (
         DELETE FROM queen.job_child_keys x WHERE x.key = ANY (ARRAY(SELECT c.key FROM children c))
@@ -90,7 +93,8 @@ BEGIN
     SELECT coalesce(array_agg(c.item), '{}') INTO v_items FROM children c;
     WITH watches AS (
         DELETE FROM queen.job_checks d
-        WHERE d.partition_id = k.partition_id AND d."offset" = k."offset" AND d.name = k.name AND d.item = ANY (v_items)
+        WHERE d.partition_id = r_check.partition_id AND d."offset" = r_check."offset"
+          AND d.name = r_check.name AND d.item = ANY (v_items)
         RETURNING d.watched_id, d.watched_offset
     )
     UPDATE queen.log_dlq d SET caught = true
@@ -102,8 +106,10 @@ BEGIN
     IF cardinality(v_items) = 1000 THEN
         RETURN false;
     END IF;
-    DELETE FROM queen.job_child_counts c WHERE c.partition_id = k.partition_id AND c."offset" = k."offset" AND c.name = k.name;
-    DELETE FROM queen.job_spawns s WHERE s.partition_id = k.partition_id AND s."offset" = k."offset" AND s.name = k.name;
+    DELETE FROM queen.job_child_counts c
+    WHERE c.partition_id = r_check.partition_id AND c."offset" = r_check."offset" AND c.name = r_check.name;
+    DELETE FROM queen.job_spawns s
+    WHERE s.partition_id = r_check.partition_id AND s."offset" = r_check."offset" AND s.name = r_check.name;
     RETURN true;
 END $$;
 
@@ -113,15 +119,16 @@ END $$;
  *
  * Locks:     the entries of those waits.
  */
-CREATE OR REPLACE FUNCTION queen._await_forgotten(j queen._held_job) RETURNS integer
+CREATE OR REPLACE FUNCTION queen._await_forgotten(r_job queen._held_job) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     DELETE FROM queen.job_journal e
-    WHERE e.partition_id = j.journal_id AND e."offset" = j.journal_offset AND e.state = 'waiting'
+    WHERE e.partition_id = r_job.journal_id AND e."offset" = r_job.journal_offset AND e.state = 'waiting'
       AND (CASE WHEN e.kind = 'rewind' THEN (queen._current_wait(e)).state = 'completed' END) IS TRUE;
     RETURN CASE WHEN EXISTS (
         SELECT FROM queen.job_journal e
-        WHERE e.partition_id = j.journal_id AND e."offset" = j.journal_offset AND e.state = 'waiting' AND (e.kind = 'rewind') IS TRUE)
+        WHERE e.partition_id = r_job.journal_id AND e."offset" = r_job.journal_offset
+          AND e.state = 'waiting' AND (e.kind = 'rewind') IS TRUE)
         THEN 3600000 ELSE 0 END;
 END $$;
 
@@ -132,24 +139,26 @@ END $$;
  * Locks:     the advisory lock of the checks, then as _cancel_children, _run_check and _delete_spawn_step.
  * Bounds:    the children.
  */
-CREATE OR REPLACE FUNCTION queen._free_spawn_name(j queen._held_job, p_name text) RETURNS void
+CREATE OR REPLACE FUNCTION queen._free_spawn_name(r_job queen._held_job, p_name text) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    k queen.job_checks;
+    r_check queen.job_checks;
 BEGIN
     PERFORM pg_advisory_xact_lock(queen._lock_id('job_checks'));
     DELETE FROM queen.job_journal e
-    WHERE e.partition_id = j.journal_id AND e."offset" = j.journal_offset AND e.kind = 'rewind' AND e.name = p_name COLLATE "C"
-    RETURNING e.partition_id, e."offset", e.name INTO k.partition_id, k."offset", k.name;
+    WHERE e.partition_id = r_job.journal_id AND e."offset" = r_job.journal_offset
+      AND e.kind = 'rewind' AND e.name = p_name COLLATE "C"
+    RETURNING e.partition_id, e."offset", e.name INTO r_check.partition_id, r_check."offset", r_check.name;
     IF NOT FOUND THEN
         RETURN;
     END IF;
     LOOP
-        EXIT WHEN NOT queen._cancel_children(k);
+        EXIT WHEN NOT queen._cancel_children(r_check);
     END LOOP;
     PERFORM queen._run_check(x) FROM queen.job_checks x
-    WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.name = k.name AND (x.item > 0 AND x.cancels) IS TRUE;
+    WHERE x.partition_id = r_check.partition_id AND x."offset" = r_check."offset"
+      AND x.name = r_check.name AND (x.item > 0 AND x.cancels) IS TRUE;
     LOOP
-        EXIT WHEN queen._delete_spawn_step(k);
+        EXIT WHEN queen._delete_spawn_step(r_check);
     END LOOP;
 END $$;

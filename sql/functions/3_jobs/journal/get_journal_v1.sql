@@ -20,26 +20,26 @@ DECLARE
     v_call integer := queen._page_start(split_part(p_after, '.', 1), p_limit);
     v_position integer := queen._page_start(regexp_replace(p_after COLLATE "C", '^[0-9]*[.]?', ''), p_limit);
     r_place queen.job_journal := queen._signal_place(v_tenant, queen._job_status(v_tenant, p_reference, p_group => NULL));
-    e queen.job_journal;
+    r_entry queen.job_journal;
     v_entries json[] := '{}';
     v_next text;
 BEGIN
     -- A loop, because a page must not end between two entries with the same call and position.
-    FOR e IN
+    FOR r_entry IN
         SELECT * FROM queen.job_journal x
         WHERE x.partition_id = r_place.partition_id AND x."offset" = r_place."offset" AND x.position > 0
           AND (queen._call_of(x), x.position) > (v_call, v_position)
           AND (r_place."offset" <> -1 OR x.number = r_place.number)
         ORDER BY queen._call_of(x), x.position
     LOOP
-        IF cardinality(v_entries) >= p_limit AND (queen._call_of(e), e.position) > (v_call, v_position) THEN
+        IF cardinality(v_entries) >= p_limit AND (queen._call_of(r_entry), r_entry.position) > (v_call, v_position) THEN
             v_next := v_call || '.' || v_position;
             EXIT;
         END IF;
-        v_call := queen._call_of(e);
-        v_position := e.position;
-        e.number := CASE WHEN queen._is_sent(e.kind) THEN 0 ELSE e.number END;
-        v_entries := array_append(v_entries, queen._entry_document(e, queen._children_document(e)));
+        v_call := queen._call_of(r_entry);
+        v_position := r_entry.position;
+        r_entry.number := CASE WHEN queen._is_sent(r_entry.kind) THEN 0 ELSE r_entry.number END;
+        v_entries := array_append(v_entries, queen._entry_document(r_entry, queen._children_document(r_entry)));
     END LOOP;
     RETURN queen._numbered_page('entries', v_entries, v_next);
 END $$;

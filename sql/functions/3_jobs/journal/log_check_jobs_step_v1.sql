@@ -12,7 +12,7 @@ LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_timeout text;
-    r queen.step_row := ROW(0, true);
+    r_step queen.step_row := ROW(0, true);
 BEGIN
     PERFORM queen._require_whole_server(), queen._require_read_committed();
     IF (p_max_rows > 0) IS NOT TRUE THEN
@@ -21,15 +21,15 @@ BEGIN
     IF (CASE WHEN queen._next_check_at() <= clock_timestamp() THEN pg_try_advisory_xact_lock(queen._lock_id('job_checks')) END) THEN
         v_timeout := queen._limit_lock_wait('50ms');
         BEGIN
-            r.worked := queen._run_checks(p_max_rows, p_separately => false);
+            r_step.worked := queen._run_checks(p_max_rows, p_separately => false);
         EXCEPTION WHEN OTHERS THEN
             -- Fewer, because more than 64 subtransactions slow down every other session.
-            r.worked := queen._run_checks(least(p_max_rows, 25), p_separately => true);
+            r_step.worked := queen._run_checks(least(p_max_rows, 25), p_separately => true);
         END;
         v_timeout := set_config('lock_timeout', v_timeout, true);
-        r.done := r.worked = 0 OR (queen._next_check_at() <= clock_timestamp()) IS NOT TRUE;
+        r_step.done := r_step.worked = 0 OR (queen._next_check_at() <= clock_timestamp()) IS NOT TRUE;
     END IF;
-    RETURN NEXT r;
+    RETURN NEXT r_step;
 END $$;
 COMMENT ON FUNCTION queen.log_check_jobs_step_v1(integer) IS
 'Wakes the jobs whose signal has arrived or whose children have ended, copies the results of children, cancels or redrives them with '
@@ -61,12 +61,12 @@ DECLARE
     v_now timestamptz := clock_timestamp();
     v_until timestamptz := v_now + interval '250 ms';
     v_cancels_until timestamptz;
-    k queen.job_checks;
+    r_check queen.job_checks;
     v_parents queen._journal_key[];
     v_count integer := 0;
 BEGIN
     -- A loop, so that it can stop at the time limit.
-    FOR k IN
+    FOR r_check IN
         (SELECT DISTINCT ON (d.partition_id, d."offset", d.name, d.item) d.*
          FROM (SELECT * FROM queen.job_checks x WHERE x.item > 0 AND x.due_at <= v_now ORDER BY x.due_at LIMIT p_max_rows) d)
         UNION ALL
@@ -76,29 +76,32 @@ BEGIN
         (SELECT DISTINCT ON (d.partition_id, d."offset") d.*
          FROM (SELECT * FROM queen._due_job_checks(v_now) x WHERE x.name = 'on_cancel' LIMIT p_max_rows) d)
     LOOP
-        IF k.item = 0 AND k.name = 'on_cancel' THEN
+        IF r_check.item = 0 AND r_check.name = 'on_cancel' THEN
             v_cancels_until := coalesce(v_cancels_until, clock_timestamp() + interval '250 ms');
         END IF;
         CONTINUE WHEN v_count > 0
-            AND clock_timestamp() > coalesce(v_cancels_until, v_until + CASE WHEN k.item = 0 THEN interval '250 ms' ELSE '0' END);
+            AND clock_timestamp() > coalesce(v_cancels_until,
+                v_until + CASE WHEN r_check.item = 0 THEN interval '250 ms' ELSE '0' END);
         v_count := v_count + 1;
-        v_parents := CASE WHEN k.item > 0 THEN array_append(v_parents, ROW(k.partition_id, k."offset")::queen._journal_key)
+        v_parents := CASE WHEN r_check.item > 0
+            THEN array_append(v_parents, ROW(r_check.partition_id, r_check."offset")::queen._journal_key)
             ELSE v_parents END;
         IF NOT p_separately THEN
-            PERFORM queen._run_check(k);
+            PERFORM queen._run_check(r_check);
             CONTINUE;
         END IF;
         BEGIN
-            PERFORM queen._run_check(k);
+            PERFORM queen._run_check(r_check);
         EXCEPTION WHEN OTHERS THEN
             IF sqlstate <> '55P03' THEN
                 RAISE WARNING 'the check of the job at offset % of partition % failed, and will be repeated: %',
-                    k."offset", k.partition_id, sqlerrm;
+                    r_check."offset", r_check.partition_id, sqlerrm;
             END IF;
             UPDATE queen.job_checks d SET due_at = clock_timestamp() + least(greatest(v_now - d.since, '200 ms'), '1 minute')
             WHERE d.ctid = ANY (ARRAY(
                 SELECT x.ctid FROM queen.job_checks x
-                WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.name = k.name AND x.item = k.item
+                WHERE x.partition_id = r_check.partition_id AND x."offset" = r_check."offset"
+                  AND x.name = r_check.name AND x.item = r_check.item
                   AND (x.due_at <= v_now) IS TRUE
                 FOR UPDATE SKIP LOCKED));
         END;
@@ -112,7 +115,7 @@ BEGIN
 END $$;
 
 -- Replaces all requests for the job or child of k with the next one, if that is needed.
-CREATE OR REPLACE FUNCTION queen._run_check(k queen.job_checks) RETURNS void
+CREATE OR REPLACE FUNCTION queen._run_check(r_check queen.job_checks) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_timers text[]; -- those of the duplicates of a child
@@ -120,23 +123,26 @@ BEGIN
     WITH taken AS (
         DELETE FROM queen.job_checks d WHERE d.ctid = ANY (ARRAY(
             SELECT x.ctid FROM queen.job_checks x
-            WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.name = k.name AND (x.item BETWEEN k.item AND k.item)
+            WHERE x.partition_id = r_check.partition_id AND x."offset" = r_check."offset"
+              AND x.name = r_check.name AND (x.item BETWEEN r_check.item AND r_check.item)
             FOR UPDATE SKIP LOCKED))
         RETURNING d.since, d.cancels, d.redrives, d.timer_reference
     )
-    SELECT coalesce(max(t.since), k.since), coalesce(bool_or(t.cancels), false), bool_or(t.redrives),
-        array_agg(t.timer_reference) FILTER (WHERE k.item > 0 AND t.timer_reference IS NOT NULL)
-    INTO k.since, k.cancels, k.redrives, v_timers FROM taken t;
+    SELECT coalesce(max(t.since), r_check.since), coalesce(bool_or(t.cancels), false), bool_or(t.redrives),
+        array_agg(t.timer_reference) FILTER (WHERE r_check.item > 0 AND t.timer_reference IS NOT NULL)
+    INTO r_check.since, r_check.cancels, r_check.redrives, v_timers FROM taken t;
     IF v_timers IS NOT NULL THEN
-        PERFORM queen._share_child(k, t.reference) FROM unnest(v_timers) t (reference);
-        k.timer_reference := NULL;
+        PERFORM queen._share_child(r_check, t.reference) FROM unnest(v_timers) t (reference);
+        r_check.timer_reference := NULL;
     END IF;
-    k.redriven := false;
-    k.due_at := clock_timestamp() + least(greatest(clock_timestamp() - k.since, '20 ms'), '1 hour');
-    k := CASE WHEN k.item > 0 THEN queen._follow_child(k) WHEN k.name = 'on_cancel' THEN queen._check_cancellation(k)
-        WHEN k.name = 'rewind' THEN queen._check_rewind(k) WHEN k.name = 'locked_cursor' THEN queen._check_locked_cursor(k)
-        WHEN k.timer_reference IS NULL THEN queen._check_job(k) ELSE queen._check_early_signals(k) END;
-    IF k.due_at IS NOT NULL THEN
-        INSERT INTO queen.job_checks SELECT k.*;
+    r_check.redriven := false;
+    r_check.due_at := clock_timestamp() + least(greatest(clock_timestamp() - r_check.since, '20 ms'), '1 hour');
+    r_check := CASE WHEN r_check.item > 0 THEN queen._follow_child(r_check)
+        WHEN r_check.name = 'on_cancel' THEN queen._check_cancellation(r_check)
+        WHEN r_check.name = 'rewind' THEN queen._check_rewind(r_check)
+        WHEN r_check.name = 'locked_cursor' THEN queen._check_locked_cursor(r_check)
+        WHEN r_check.timer_reference IS NULL THEN queen._check_job(r_check) ELSE queen._check_early_signals(r_check) END;
+    IF r_check.due_at IS NOT NULL THEN
+        INSERT INTO queen.job_checks SELECT r_check.*;
     END IF;
 END $$;

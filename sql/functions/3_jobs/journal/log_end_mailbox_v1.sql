@@ -17,12 +17,12 @@ LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();
-    j queen._held_job := queen._leased_job(p_partition_id, p_offset, p_lease_id, p_group, p_tenant_id);
+    r_job queen._held_job := queen._leased_job(p_partition_id, p_offset, p_lease_id, p_group, p_tenant_id);
 BEGIN
-    PERFORM pg_advisory_xact_lock(queen._journal_lock(j.journal_id, j.journal_offset));
-    PERFORM queen._add_unlisted_entry(j.journal_id, j.journal_offset, 'mailbox_end', '');
+    PERFORM pg_advisory_xact_lock(queen._journal_lock(r_job.journal_id, r_job.journal_offset));
+    PERFORM queen._add_unlisted_entry(r_job.journal_id, r_job.journal_offset, 'mailbox_end', '');
     v_timeout := set_config('lock_timeout', v_timeout, true);
-    RETURN json_build_object('unread', (SELECT count(*) FROM queen._unread_values(j.journal_id, j.journal_offset)));
+    RETURN json_build_object('unread', (SELECT count(*) FROM queen._unread_values(r_job.journal_id, r_job.journal_offset)));
 END $$;
 COMMENT ON FUNCTION queen.log_end_mailbox_v1(uuid, bigint, text, text, uuid) IS
 'Closes the mailbox of a leased job whose function has returned without doing so, and returns the number of unread values. '

@@ -10,15 +10,16 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
 BEGIN
     PERFORM queen._require_whole_server();
     RETURN QUERY
-    SELECT o.tenant_id, k.partition_id, k."offset", k.name COLLATE "default", k.item, j.output::text
-    FROM (SELECT * FROM queen.job_checks x WHERE x.needs_key ORDER BY x.since OFFSET 0) k
+    SELECT parent.tenant_id, request.partition_id, request."offset", request.name COLLATE "default", request.item, status.output::text
+    FROM (SELECT * FROM queen.job_checks x WHERE x.needs_key ORDER BY x.since OFFSET 0) request
     CROSS JOIN LATERAL (
         SELECT x.reference FROM queen.job_children x
-        WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.name = k.name AND x.item = k.item
-          AND (x.state = 'unfinished' AND NOT x.encrypted) IS TRUE OFFSET 0) c
-    CROSS JOIN LATERAL queen._journal_owner(k.partition_id, k."offset") o
-    CROSS JOIN LATERAL queen._job_status(o.tenant_id, c.reference, p_group => NULL) j
-    WHERE j.state = 'completed' AND j.output IS NOT NULL
+        WHERE x.partition_id = request.partition_id AND x."offset" = request."offset"
+          AND x.name = request.name AND x.item = request.item
+          AND (x.state = 'unfinished' AND NOT x.encrypted) IS TRUE OFFSET 0) child
+    CROSS JOIN LATERAL queen._journal_owner(request.partition_id, request."offset") parent
+    CROSS JOIN LATERAL queen._job_status(parent.tenant_id, child.reference, p_group => NULL) status
+    WHERE status.state = 'completed' AND status.output IS NOT NULL
     LIMIT 100;
 END $$;
 COMMENT ON FUNCTION queen.log_list_child_outputs_v1() IS

@@ -19,9 +19,9 @@ LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();
-    j queen._held_job := queen._leased_job(p_partition_id, p_offset, p_lease_id, p_group, p_tenant_id);
+    r_job queen._held_job := queen._leased_job(p_partition_id, p_offset, p_lease_id, p_group, p_tenant_id);
     v_id_hash bigint;
-    r queen.job_journal;
+    r_entry queen.job_journal;
     v_bytes bigint;
     v_free_bytes bigint := 8388608;
     v_entries json[] := '{}';
@@ -32,48 +32,49 @@ BEGIN
     DELETE FROM queen.log_cancellations x
     WHERE x.partition_id = p_partition_id AND x."offset" = p_offset AND x.consumer_group = queen._expiry_group();
     UPDATE queen.job_journal e SET reopened = false
-    WHERE p_step IS NULL AND e.partition_id = j.journal_id AND e."offset" = j.journal_offset AND e.reopened;
+    WHERE p_step IS NULL AND e.partition_id = r_job.journal_id AND e."offset" = r_job.journal_offset AND e.reopened;
     -- After a failover that has lost commits, another job can get the same place. The id of the first message tells them apart.
-    IF (j.journal_id, j.journal_offset) = (p_partition_id, p_offset) THEN
+    IF (r_job.journal_id, r_job.journal_offset) = (p_partition_id, p_offset) THEN
         v_id_hash := hashtextextended(queen._id_at(p_partition_id, 0, p_offset) COLLATE "C", 0);
     ELSE
         v_id_hash := (SELECT x.origin_hash FROM queen.log_redrives x
-            WHERE x.origin_partition_id = j.journal_id AND x.origin_offset = j.journal_offset LIMIT 1);
+            WHERE x.origin_partition_id = r_job.journal_id AND x.origin_offset = r_job.journal_offset LIMIT 1);
     END IF;
     IF p_step IS NULL THEN
-        v_postpone_ms := queen._await_forgotten(j);
-        IF j.may_have_emitted THEN
-            v_emitted := queen._unfinished_emitters(ROW(j.journal_id, j.journal_offset));
+        v_postpone_ms := queen._await_forgotten(r_job);
+        IF r_job.may_have_emitted THEN
+            v_emitted := queen._unfinished_emitters(ROW(r_job.journal_id, r_job.journal_offset));
         END IF;
         -- A loop, because the outputs of children have a limit for the whole response.
-        FOR r IN
+        FOR r_entry IN
             SELECT * FROM queen.job_journal e
-            WHERE e.partition_id = j.journal_id AND e."offset" = j.journal_offset AND NOT queen._is_sent(e.kind)
+            WHERE e.partition_id = r_job.journal_id AND e."offset" = r_job.journal_offset AND NOT queen._is_sent(e.kind)
               AND NOT (e.state IN ('waiting', 'started') AND e.kind IN ('step', 'hook', 'rewind', 'mailbox_end'))
         LOOP
-            v_bytes := CASE WHEN r.kind = 'child_wait' THEN queen._inline_bytes(r) END;
-            IF r.state IN ('retrying', 'waiting', 'started') THEN -- the run needs their numbers
-                v_retrying := array_append(v_retrying, queen._entry_document(r));
-            ELSIF r.kind = 'mailbox_close' THEN
-                v_entries := array_append(v_entries, queen._document_with_values(r));
+            v_bytes := CASE WHEN r_entry.kind = 'child_wait' THEN queen._inline_bytes(r_entry) END;
+            IF r_entry.state IN ('retrying', 'waiting', 'started') THEN -- the run needs their numbers
+                v_retrying := array_append(v_retrying, queen._entry_document(r_entry));
+            ELSIF r_entry.kind = 'mailbox_close' THEN
+                v_entries := array_append(v_entries, queen._document_with_values(r_entry));
             ELSIF v_bytes <= v_free_bytes THEN
                 v_free_bytes := v_free_bytes - v_bytes;
-                v_entries := array_append(v_entries, queen._document_with_outputs(r));
+                v_entries := array_append(v_entries, queen._document_with_outputs(r_entry));
             ELSE
-                v_entries := array_append(v_entries, queen._entry_document(r));
+                v_entries := array_append(v_entries, queen._entry_document(r_entry));
             END IF;
         END LOOP;
     ELSE
-        v_entries := ARRAY(SELECT queen._entry_document(e) FROM queen._entry(j.journal_id, j.journal_offset, 'step', p_step, 0) e
+        v_entries := ARRAY(
+            SELECT queen._entry_document(e) FROM queen._entry(r_job.journal_id, r_job.journal_offset, 'step', p_step, 0) e
             WHERE e.state IN ('completed', 'failed'));
         -- The step's own transaction must not do this: it would conflict with the renewals of the lease.
-        PERFORM queen._reset_attempts(j) WHERE cardinality(v_entries) > 0;
+        PERFORM queen._reset_attempts(r_job) WHERE cardinality(v_entries) > 0;
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);
-    RETURN json_build_object('journalId', queen._hash_uuid(concat_ws('/', j.journal_id, j.journal_offset, v_id_hash,
+    RETURN json_build_object('journalId', queen._hash_uuid(concat_ws('/', r_job.journal_id, r_job.journal_offset, v_id_hash,
             queen._latest_rewind(p_partition_id, p_offset))),
         'entries', v_entries, 'retrying', v_retrying, 'emitted', v_emitted, 'postponeMs', v_postpone_ms,
-        'canceled', j.canceled, 'lastAttempt', queen._is_last_attempt(j));
+        'canceled', r_job.canceled, 'lastAttempt', queen._is_last_attempt(r_job));
 END $$;
 COMMENT ON FUNCTION queen.log_open_journal_v1(uuid, bigint, text, text, text, uuid) IS
 'Returns the steps, waits, spawns and patches of a leased job that have ended, and those that it will repeat. With p_step, it '

@@ -11,20 +11,24 @@ LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
-    j queen.job_row_v2 := queen._job_status(v_tenant, p_reference, p_group);
-    k queen.job_journal := queen._signal_place(v_tenant, j);
-    q queen.queues := (SELECT x FROM queen.queues x WHERE x.id = (SELECT n.id FROM queen._named_queue(v_tenant, j.queue) n));
+    r_status queen.job_row_v2 := queen._job_status(v_tenant, p_reference, p_group);
+    r_place queen.job_journal := queen._signal_place(v_tenant, r_status);
+    r_queue queen.queues := (
+        SELECT x FROM queen.queues x WHERE x.id = (SELECT n.id FROM queen._named_queue(v_tenant, r_status.queue) n));
 BEGIN
-    IF j.state = 'completed' OR p_group <> queen._task_group(q.id) THEN
-        k := NULL;
+    IF r_status.state = 'completed' OR p_group <> queen._task_group(r_queue.id) THEN
+        r_place := NULL;
     END IF;
     RETURN json_build_object(
         'children', queen._count_following(v_tenant, ARRAY(
-            SELECT s FROM queen.job_spawns s WHERE s.partition_id = k.partition_id AND s."offset" = k."offset")),
-        'runsHook', (k.partition_id IS NOT NULL AND queen._has_hook(q, '.on_cancel') AND CASE
-            WHEN j.state = 'dead_letter' THEN (SELECT queen._cancels_dead_letter(d) FROM queen.log_dlq d WHERE d.id = j.dead_letter_id)
-            WHEN j.state IN ('pending', 'running', 'retrying', 'canceling') THEN NOT queen._is_forced(k.partition_id, k."offset")
-                AND j."offset" <@ queen._ever_delivered(j.partition_id, j.consumer_group, queen._offsets(j."offset", j."offset"))
+            SELECT s FROM queen.job_spawns s WHERE s.partition_id = r_place.partition_id AND s."offset" = r_place."offset")),
+        'runsHook', (r_place.partition_id IS NOT NULL AND queen._has_hook(r_queue, '.on_cancel') AND CASE
+            WHEN r_status.state = 'dead_letter' THEN (
+                SELECT queen._cancels_dead_letter(d) FROM queen.log_dlq d WHERE d.id = r_status.dead_letter_id)
+            WHEN r_status.state IN ('pending', 'running', 'retrying', 'canceling')
+                THEN NOT queen._is_forced(r_place.partition_id, r_place."offset")
+                AND r_status."offset" <@ queen._ever_delivered(r_status.partition_id, r_status.consumer_group,
+                    queen._offsets(r_status."offset", r_status."offset"))
             END) IS TRUE);
 END $$;
 COMMENT ON FUNCTION queen.log_preview_cancellation_v1(text, text, uuid) IS

@@ -26,30 +26,30 @@ LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();
-    j queen._held_job := queen._leased_job(p_partition_id, p_offset, p_lease_id, p_group, p_tenant_id);
-    r queen.job_journal;
+    r_job queen._held_job := queen._leased_job(p_partition_id, p_offset, p_lease_id, p_group, p_tenant_id);
+    r_entry queen.job_journal;
     v_earlier json;
 BEGIN
     IF p_error IS NULL THEN
-        r := queen._value_entry('step', p_name, p_value, j.encrypted);
+        r_entry := queen._value_entry('step', p_name, p_value, r_job.encrypted);
     ELSE
-        r := queen._error_entry(j, p_name, p_error, p_may_retry, p_retry_limit);
-        r.error_type := nullif(left(p_error_type, 255), '');
+        r_entry := queen._error_entry(r_job, p_name, p_error, p_may_retry, p_retry_limit);
+        r_entry.error_type := nullif(left(p_error_type, 255), '');
     END IF;
-    r := queen._store_step(j, r, p_call);
-    IF r.name IS NULL THEN
-        v_earlier := queen._entry_document(queen._ended_step(j, p_name));
+    r_entry := queen._store_step(r_job, r_entry, p_call);
+    IF r_entry.name IS NULL THEN
+        v_earlier := queen._entry_document(queen._ended_step(r_job, p_name));
     END IF;
-    IF r.state IS DISTINCT FROM 'retrying' THEN
-        PERFORM queen._reset_attempts(j);
+    IF r_entry.state IS DISTINCT FROM 'retrying' THEN
+        PERFORM queen._reset_attempts(r_job);
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);
-    RETURN json_build_object('earlier', v_earlier, 'canceled', j.canceled,
-        'lastAttempt', CASE WHEN r.state = 'retrying' THEN queen._is_last_attempt(j)
-            ELSE NOT queen._has_retries(queen._held_queue(j), 0) END,
-        'failure', CASE WHEN r.state = 'failed' THEN queen._entry_document(r) END, 'retry', r.state = 'retrying',
-        'retryAfterMs', CASE WHEN r.state = 'retrying' AND p_retry_limit IS NOT NULL
-            THEN queen._backoff_ms(queen._held_queue(j), r.errors - 1) END);
+    RETURN json_build_object('earlier', v_earlier, 'canceled', r_job.canceled,
+        'lastAttempt', CASE WHEN r_entry.state = 'retrying' THEN queen._is_last_attempt(r_job)
+            ELSE NOT queen._has_retries(queen._held_queue(r_job), 0) END,
+        'failure', CASE WHEN r_entry.state = 'failed' THEN queen._entry_document(r_entry) END, 'retry', r_entry.state = 'retrying',
+        'retryAfterMs', CASE WHEN r_entry.state = 'retrying' AND p_retry_limit IS NOT NULL
+            THEN queen._backoff_ms(queen._held_queue(r_job), r_entry.errors - 1) END);
 END $$;
 COMMENT ON FUNCTION queen.log_record_result_v1(uuid, bigint, text, text, json, text, text, uuid, text, boolean, integer, integer) IS
 'Records the result or an error of a step of a leased job, and tells whether the error is final. If the step has already ended, '

@@ -19,17 +19,18 @@ LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();
-    j queen._held_job := queen._leased_job(p_partition_id, p_offset, p_lease_id, p_group, p_tenant_id);
+    r_job queen._held_job := queen._leased_job(p_partition_id, p_offset, p_lease_id, p_group, p_tenant_id);
     v_state text;
 BEGIN
     UPDATE queen.job_journal e SET reopened = true
-    WHERE e.partition_id = j.journal_id AND e."offset" = j.journal_offset AND e.kind = p_kind COLLATE "C" AND e.name = p_name COLLATE "C"
+    WHERE e.partition_id = r_job.journal_id AND e."offset" = r_job.journal_offset
+      AND e.kind = p_kind COLLATE "C" AND e.name = p_name COLLATE "C"
       AND e.number = p_number AND (e.state IN ('timed_out', 'failed') OR e.state = 'completed' AND CASE e.kind
         WHEN 'signal_wait' THEN true WHEN 'child_wait' THEN (e.value::json ->> 'failed')::integer > 0 END)
     RETURNING e.state INTO v_state;
     IF p_kind = 'signal_wait' AND v_state = 'completed' THEN
         UPDATE queen.job_journal e SET reopened = true
-        WHERE e.partition_id = j.journal_id AND e."offset" = j.journal_offset AND e.kind = 'signal'
+        WHERE e.partition_id = r_job.journal_id AND e."offset" = r_job.journal_offset AND e.kind = 'signal'
           AND e.name = p_name COLLATE "C" AND e.number = 0;
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);

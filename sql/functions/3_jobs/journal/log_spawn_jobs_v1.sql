@@ -35,9 +35,9 @@ LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();
-    j queen._held_job;
+    r_job queen._held_job;
     v_jobs queen._new_job[];
-    s queen.job_spawns;
+    r_spawn queen.job_spawns;
     v_computes_keys boolean;
     v_keys uuid[];
     v_stored queen.enqueued_job_v2[];
@@ -48,40 +48,44 @@ BEGIN
         OR cardinality(array_remove(p_keyless_items, NULL)) <> cardinality(p_payloads) THEN
         PERFORM queen._raise('QN400', 'items must have one element for each job', 'items');
     END IF;
-    j := queen._leased_job(p_partition_id, p_offset, p_lease_id, p_group, p_tenant_id);
-    s := queen._lock_spawn(j, p_name, p_queue, p_keyed IS TRUE, p_call);
-    IF s.name IS NULL OR p_position < s.items THEN
+    r_job := queen._leased_job(p_partition_id, p_offset, p_lease_id, p_group, p_tenant_id);
+    r_spawn := queen._lock_spawn(r_job, p_name, p_queue, p_keyed IS TRUE, p_call);
+    IF r_spawn.name IS NULL OR p_position < r_spawn.items THEN
         v_jobs := NULL; -- the request has been repeated
-    ELSIF (p_position = s.items) IS NOT TRUE THEN
-        PERFORM queen._raise('QN400', format('position must be %s, the number of items that this lease has sent', s.items), 'position');
-    ELSIF s.ignores_keys AND s.pass > 1 AND p_keyless_items IS NULL THEN
+    ELSIF (p_position = r_spawn.items) IS NOT TRUE THEN
+        PERFORM queen._raise('QN400',
+            format('position must be %s, the number of items that this lease has sent', r_spawn.items), 'position');
+    ELSIF r_spawn.ignores_keys AND r_spawn.pass > 1 AND p_keyless_items IS NULL THEN
         PERFORM queen._raise('QN503', 'a newer server has begun this spawn, and only such a server can resume it');
     ELSE
-        v_computes_keys := p_keyless_items <> p_items AND queen._job_rules(j.tenant_id, p_queue) ? 'needsPartition';
-        v_jobs := queen._parse_jobs(p_payloads, queen._child_options(j, s, p_options),
-            queen._own_rules(j.tenant_id, p_queue, p_options, p_definition => NULL), 1000);
+        v_computes_keys := p_keyless_items <> p_items AND queen._job_rules(r_job.tenant_id, p_queue) ? 'needsPartition';
+        v_jobs := queen._parse_jobs(p_payloads, queen._child_options(r_job, r_spawn, p_options),
+            queen._own_rules(r_job.tenant_id, p_queue, p_options, p_definition => NULL), 1000);
         SELECT array_agg(n.key ORDER BY n.item), array_agg(v_jobs[n.item] ORDER BY n.item) INTO v_keys, v_jobs
-        FROM queen._new_items(s, queen._item_identities(s, p_items, p_keyless_items, v_computes_keys, p_options)) n;
+        FROM queen._new_items(r_spawn, queen._item_identities(r_spawn, p_items, p_keyless_items, v_computes_keys, p_options)) n;
         FOR i IN 1..coalesce(cardinality(v_jobs), 0) LOOP
             v_jobs[i].item := i;
         END LOOP;
         IF v_jobs IS NOT NULL THEN
-            PERFORM queen._require_encrypted_children(j, s);
-            v_stored := ARRAY(SELECT e FROM queen._store_jobs(j.tenant_id, p_queue, v_jobs, p_sealed IS TRUE, p_producer_sub,
+            PERFORM queen._require_encrypted_children(r_job, r_spawn);
+            v_stored := ARRAY(SELECT e FROM queen._store_jobs(r_job.tenant_id, p_queue, v_jobs, p_sealed IS TRUE, p_producer_sub,
                 p_finds_canceling => false, p_awaits_keys => true) e);
-            PERFORM queen._watch_children(j, s, v_jobs, v_keys, v_stored);
+            PERFORM queen._watch_children(r_job, r_spawn, v_jobs, v_keys, v_stored);
         END IF;
         UPDATE queen.job_spawns x
-        SET pass = s.pass, lease_id = p_lease_id, queue = p_queue, keyed = s.keyed, items = s.items + cardinality(p_items),
-            children = s.children + coalesce(cardinality(v_keys), 0), ignores_keys = s.ignores_keys OR v_computes_keys IS TRUE
-        WHERE x.partition_id = s.partition_id AND x."offset" = s."offset" AND x.name = s.name;
+        SET pass = r_spawn.pass, lease_id = p_lease_id, queue = p_queue, keyed = r_spawn.keyed,
+            items = r_spawn.items + cardinality(p_items),
+            children = r_spawn.children + coalesce(cardinality(v_keys), 0),
+            ignores_keys = r_spawn.ignores_keys OR v_computes_keys IS TRUE
+        WHERE x.partition_id = r_spawn.partition_id AND x."offset" = r_spawn."offset" AND x.name = r_spawn.name;
         UPDATE queen.job_journal e SET state = 'completed', ended_at = clock_timestamp()
-        WHERE p_last AND e.partition_id = s.partition_id AND e."offset" = s."offset" AND e.kind = 'spawn'
-          AND e.name = s.name AND e.number = 0;
+        WHERE p_last AND e.partition_id = r_spawn.partition_id AND e."offset" = r_spawn."offset" AND e.kind = 'spawn'
+          AND e.name = r_spawn.name AND e.number = 0;
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN (
-        SELECT json_build_object('canceled', j.canceled, 'pushed', count(*) FILTER (WHERE v_jobs[e.item + 1].deliver_at IS NULL),
+        SELECT json_build_object('canceled', r_job.canceled,
+            'pushed', count(*) FILTER (WHERE v_jobs[e.item + 1].deliver_at IS NULL),
             'scheduled', count(v_jobs[e.item + 1].deliver_at))
         FROM unnest(v_stored) e WHERE NOT e.duplicate);
 END $$;

@@ -34,16 +34,16 @@ LANGUAGE sql IMMUTABLE AS $$
 $$;
 
 -- Returns the reason why a job accepts no further value, or NULL. r_place is its _signal_place.
-CREATE OR REPLACE FUNCTION queen._mailbox_refusal(p_tenant_id uuid, j queen.job_row_v2, r_place queen.job_journal) RETURNS text
+CREATE OR REPLACE FUNCTION queen._mailbox_refusal(p_tenant_id uuid, r_status queen.job_row_v2, r_place queen.job_journal) RETURNS text
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     IF NOT EXISTS (
         SELECT FROM queen.queue_definitions d
-        WHERE d.tenant_id = p_tenant_id AND d.queue = j.queue AND (d.definition -> 'jobs' ? 'mailbox') IS TRUE) THEN
-        RETURN format('the task %s has no mailbox', to_json(j.queue));
-    ELSIF j.state IN ('completed', 'canceling', 'canceled') THEN
-        RETURN format('the job is %s, so it takes no further value', j.state);
-    ELSIF j.state = 'unknown' OR j.state = 'dead_letter' AND j.dead_letter_id IS NULL THEN
+        WHERE d.tenant_id = p_tenant_id AND d.queue = r_status.queue AND (d.definition -> 'jobs' ? 'mailbox') IS TRUE) THEN
+        RETURN format('the task %s has no mailbox', to_json(r_status.queue));
+    ELSIF r_status.state IN ('completed', 'canceling', 'canceled') THEN
+        RETURN format('the job is %s, so it takes no further value', r_status.state);
+    ELSIF r_status.state = 'unknown' OR r_status.state = 'dead_letter' AND r_status.dead_letter_id IS NULL THEN
         RETURN 'the job has been deleted, so it takes no further value';
     ELSIF EXISTS (
         SELECT FROM queen._closing_entries() c, queen._entry(r_place.partition_id, r_place."offset", c.kind, c.name, 0) e) THEN
@@ -91,19 +91,23 @@ END $$;
  * Locks:     for mailbox_close, _journal_lock exclusively. That waits for the transactions that are sending a value.
  * Raises:    QN400 for an invalid wait, or a new mailbox_wait after mailbox_close.
  */
-CREATE OR REPLACE FUNCTION queen._begin_mailbox_call(j queen._held_job, w queen.job_journal) RETURNS void
+CREATE OR REPLACE FUNCTION queen._begin_mailbox_call(r_job queen._held_job, r_wait queen.job_journal) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    IF w.kind = 'mailbox_close' THEN
-        IF w.name <> 'close_mailbox' OR w.number <> 0 OR w.until IS NOT NULL THEN
+    IF r_wait.kind = 'mailbox_close' THEN
+        IF r_wait.name <> 'close_mailbox' OR r_wait.number <> 0 OR r_wait.until IS NOT NULL THEN
             PERFORM queen._raise('QN400', 'a mailbox_close has the name close_mailbox, and no number, timeoutMs or until', 'name');
         END IF;
-        PERFORM pg_advisory_xact_lock(queen._journal_lock(j.journal_id, j.journal_offset));
-    ELSIF NOT EXISTS (SELECT FROM queen._entry(j.journal_id, j.journal_offset, 'mailbox_close', 'close_mailbox', 0)) THEN
+        PERFORM pg_advisory_xact_lock(queen._journal_lock(r_job.journal_id, r_job.journal_offset));
+    ELSIF NOT EXISTS (SELECT FROM queen._entry(r_job.journal_id, r_job.journal_offset, 'mailbox_close', 'close_mailbox', 0)) THEN
         -- An earlier run may have returned without completing the job.
-        DELETE FROM queen.job_journal e WHERE e.partition_id = j.journal_id AND e."offset" = j.journal_offset AND e.kind = 'mailbox_end';
-    ELSIF NOT EXISTS (SELECT FROM queen._entry(j.journal_id, j.journal_offset, w.kind, w.name, w.number) e WHERE e.state <> 'waiting') THEN
-        PERFORM queen._raise('QN400', format('the job cannot receive %s, because it has closed its mailbox', to_json(w.name)), 'name');
+        DELETE FROM queen.job_journal e
+        WHERE e.partition_id = r_job.journal_id AND e."offset" = r_job.journal_offset AND e.kind = 'mailbox_end';
+    ELSIF NOT EXISTS (
+        SELECT FROM queen._entry(r_job.journal_id, r_job.journal_offset, r_wait.kind, r_wait.name, r_wait.number) e
+        WHERE e.state <> 'waiting') THEN
+        PERFORM queen._raise('QN400',
+            format('the job cannot receive %s, because it has closed its mailbox', to_json(r_wait.name)), 'name');
     END IF;
 END $$;
 
@@ -113,25 +117,25 @@ END $$;
  * Locks:     those values.
  * Raises:    40001 if a concurrent wait of the same job has received the value.
  */
-CREATE OR REPLACE FUNCTION queen._take_values(w queen.job_journal) RETURNS queen.job_journal
+CREATE OR REPLACE FUNCTION queen._take_values(r_wait queen.job_journal) RETURNS queen.job_journal
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_count integer;
 BEGIN
-    IF w.kind = 'mailbox_close' THEN
+    IF r_wait.kind = 'mailbox_close' THEN
         UPDATE queen.job_journal e SET state = 'returned'
-        WHERE e.partition_id = w.partition_id AND e."offset" = w."offset" AND e.state = 'unread';
+        WHERE e.partition_id = r_wait.partition_id AND e."offset" = r_wait."offset" AND e.state = 'unread';
         GET DIAGNOSTICS v_count = ROW_COUNT;
-        w.value := to_json(v_count);
-        RETURN w;
+        r_wait.value := to_json(v_count);
+        RETURN r_wait;
     END IF;
     UPDATE queen.job_journal e SET state = 'received'
-    WHERE e.partition_id = w.partition_id AND e."offset" = w."offset" AND e.kind = 'mailbox_value'
-      AND e.name = (w.value::json #>> '{}') COLLATE "C" AND e.number = 0 AND (e.state = 'unread') IS TRUE;
+    WHERE e.partition_id = r_wait.partition_id AND e."offset" = r_wait."offset" AND e.kind = 'mailbox_value'
+      AND e.name = (r_wait.value::json #>> '{}') COLLATE "C" AND e.number = 0 AND (e.state = 'unread') IS TRUE;
     IF NOT FOUND THEN
         PERFORM queen._raise('40001', 'another wait has just received the value; try again');
     END IF;
-    RETURN w;
+    RETURN r_wait;
 END $$;
 
 /*

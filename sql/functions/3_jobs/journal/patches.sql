@@ -9,14 +9,15 @@
  * Isolation: READ COMMITTED.
  * Bounds:    the journal.
  */
-CREATE OR REPLACE FUNCTION queen._has_passed(j queen._held_job, p_call integer) RETURNS boolean
+CREATE OR REPLACE FUNCTION queen._has_passed(r_job queen._held_job, p_call integer) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    PERFORM pg_advisory_xact_lock(queen._journal_lock(j.journal_id, j.journal_offset));
+    PERFORM pg_advisory_xact_lock(queen._journal_lock(r_job.journal_id, r_job.journal_offset));
     -- A run is usually at the end of its journal, which can be told without sorting the entries.
     IF NOT EXISTS (
         SELECT FROM queen.job_journal e
-        WHERE e.partition_id = j.journal_id AND e."offset" = j.journal_offset AND (queen._call_of(e) >= p_call OR e.position = 0)) THEN
+        WHERE e.partition_id = r_job.journal_id AND e."offset" = r_job.journal_offset
+          AND (queen._call_of(e) >= p_call OR e.position = 0)) THEN
         RETURN false;
     END IF;
     RETURN EXISTS (
@@ -24,7 +25,7 @@ BEGIN
             SELECT e.kind, e.position, e.created_at, e.ended_at, queen._call_of(e) AS call,
                 rank() OVER (PARTITION BY queen._call_of(e) ORDER BY e.position) > 1 AS was_inserted
             FROM queen.job_journal e
-            WHERE e.partition_id = j.journal_id AND e."offset" = j.journal_offset AND NOT queen._is_sent(e.kind)
+            WHERE e.partition_id = r_job.journal_id AND e."offset" = r_job.journal_offset AND NOT queen._is_sent(e.kind)
               AND e.kind NOT IN ('patch', 'hook', 'rewind', 'mailbox_end')
         ), reached_spawns AS (
             -- A replay skips the generator of a completed spawn, so it has also reached the entries from before that spawn's end.
@@ -38,7 +39,7 @@ BEGIN
 END $$;
 
 -- Orders the entries for a rewind: a patch lies between the call whose number it shares and the next one. The function is inlined.
-CREATE OR REPLACE FUNCTION queen._rewind_order(e queen.job_journal) RETURNS integer
+CREATE OR REPLACE FUNCTION queen._rewind_order(r_entry queen.job_journal) RETURNS integer
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
-    SELECT 2 * queen._call_of(e) + (e.kind = 'patch')::integer
+    SELECT 2 * queen._call_of(r_entry) + (r_entry.kind = 'patch')::integer
 $$;

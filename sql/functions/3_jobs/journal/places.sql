@@ -18,31 +18,31 @@ CREATE OR REPLACE FUNCTION queen._leased_job(p_partition_id uuid, p_offset bigin
 RETURNS queen._held_job
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    j queen._held_job;
-    r record;
+    r_job queen._held_job;
+    r_queue record;
     r_journal queen._journal_key := queen._journal_of(p_partition_id, p_offset);
 BEGIN
-    j.tenant_id := queen._tenant(p_tenant_id);
-    j.partition_id := p_partition_id;
-    j."offset" := p_offset;
-    j.lease_id := p_lease_id;
-    j.consumer_group := coalesce(p_group, '__QUEUE_MODE__');
-    j.journal_id := r_journal.partition_id;
-    j.journal_offset := r_journal."offset";
-    PERFORM pg_advisory_xact_lock_shared(queen._journal_lock(j.journal_id, j.journal_offset));
-    j.canceled := queen._is_canceled(p_partition_id, j.consumer_group, p_offset);
-    SELECT q.id, q.encryption_enabled, q.has_journals, q.has_emitted INTO r FROM queen.queues q
+    r_job.tenant_id := queen._tenant(p_tenant_id);
+    r_job.partition_id := p_partition_id;
+    r_job."offset" := p_offset;
+    r_job.lease_id := p_lease_id;
+    r_job.consumer_group := coalesce(p_group, '__QUEUE_MODE__');
+    r_job.journal_id := r_journal.partition_id;
+    r_job.journal_offset := r_journal."offset";
+    PERFORM pg_advisory_xact_lock_shared(queen._journal_lock(r_job.journal_id, r_job.journal_offset));
+    r_job.canceled := queen._is_canceled(p_partition_id, r_job.consumer_group, p_offset);
+    SELECT q.id, q.encryption_enabled, q.has_journals, q.has_emitted INTO r_queue FROM queen.queues q
     WHERE q.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = p_partition_id)
-      AND (q.tenant_id = j.tenant_id AND q.deleted_at IS NULL) IS TRUE
-      AND EXISTS (SELECT FROM queen._live_delivery(p_partition_id, j.consumer_group, p_offset, p_lease_id, '-infinity'));
-    IF NOT FOUND OR j.canceled AND (queen._hook_entry(j.journal_id, j.journal_offset)).state IS NOT NULL THEN
+      AND (q.tenant_id = r_job.tenant_id AND q.deleted_at IS NULL) IS TRUE
+      AND EXISTS (SELECT FROM queen._live_delivery(p_partition_id, r_job.consumer_group, p_offset, p_lease_id, '-infinity'));
+    IF NOT FOUND OR r_job.canceled AND (queen._hook_entry(r_job.journal_id, r_job.journal_offset)).state IS NOT NULL THEN
         PERFORM queen._raise('QN409', 'invalid or expired lease', 'leaseId');
-    ELSIF NOT r.has_journals THEN
-        UPDATE queen.queues q SET has_journals = true WHERE q.id = r.id AND NOT q.has_journals;
+    ELSIF NOT r_queue.has_journals THEN
+        UPDATE queen.queues q SET has_journals = true WHERE q.id = r_queue.id AND NOT q.has_journals;
     END IF;
-    j.encrypted := r.encryption_enabled IS TRUE;
-    j.may_have_emitted := r.has_emitted;
-    RETURN j;
+    r_job.encrypted := r_queue.encryption_enabled IS TRUE;
+    r_job.may_have_emitted := r_queue.has_emitted;
+    RETURN r_job;
 END $$;
 
 /*
@@ -52,26 +52,27 @@ END $$;
  *
  * Raises:    QN404 for a job that is not found.
  */
-CREATE OR REPLACE FUNCTION queen._signal_place(p_tenant_id uuid, j queen.job_row_v2) RETURNS queen.job_journal
+CREATE OR REPLACE FUNCTION queen._signal_place(p_tenant_id uuid, r_status queen.job_row_v2) RETURNS queen.job_journal
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    r queen.job_journal;
+    r_place queen.job_journal;
 BEGIN
-    IF j.state = 'unknown' THEN
+    IF r_status.state = 'unknown' THEN
         PERFORM queen._raise('QN404', 'the job was not found; it may have been deleted', 'reference');
     END IF;
-    r.number := 0;
-    IF j.partition_id IS NULL THEN
-        r.partition_id := queen._timer_place();
-        r."offset" := queen._job_hash(p_tenant_id, j.queue, j.partition, j.transaction_id);
-    ELSIF j."offset" IS NULL THEN
-        r.partition_id := j.partition_id;
-        r."offset" := -1;
-        r.number := hashtext(j.dead_letter_id::text COLLATE "C");
+    r_place.number := 0;
+    IF r_status.partition_id IS NULL THEN
+        r_place.partition_id := queen._timer_place();
+        r_place."offset" := queen._job_hash(p_tenant_id, r_status.queue, r_status.partition, r_status.transaction_id);
+    ELSIF r_status."offset" IS NULL THEN
+        r_place.partition_id := r_status.partition_id;
+        r_place."offset" := -1;
+        r_place.number := hashtext(r_status.dead_letter_id::text COLLATE "C");
     ELSE
-        SELECT k.partition_id, k."offset" INTO r.partition_id, r."offset" FROM queen._journal_of(j.partition_id, j."offset") k;
+        SELECT k.partition_id, k."offset" INTO r_place.partition_id, r_place."offset"
+        FROM queen._journal_of(r_status.partition_id, r_status."offset") k;
     END IF;
-    RETURN r;
+    RETURN r_place;
 END $$;
 
 -- Returns 128 bits of a hash of a text.

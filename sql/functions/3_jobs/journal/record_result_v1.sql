@@ -18,13 +18,13 @@ LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();
-    j queen._held_job := queen._leased_job(p_partition_id, p_offset, p_lease_id, p_group, p_tenant_id => NULL);
+    r_job queen._held_job := queen._leased_job(p_partition_id, p_offset, p_lease_id, p_group, p_tenant_id => NULL);
 BEGIN
-    IF (queen._store_own_result(j, p_name, p_value, p_call => 0)).name IS NULL THEN
-        PERFORM queen._refuse_recorded(j, p_name);
+    IF (queen._store_own_result(r_job, p_name, p_value, p_call => 0)).name IS NULL THEN
+        PERFORM queen._refuse_recorded(r_job, p_name);
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);
-    RETURN j.canceled;
+    RETURN r_job.canceled;
 END $$;
 COMMENT ON FUNCTION queen.record_result_v1(uuid, bigint, text, text, json, text) IS
 'Records up to 1 MiB of JSON as the result of a step of a leased job, and returns whether the job has been canceled. If the step '

@@ -21,18 +21,18 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();
     v_tenant uuid := queen._tenant(p_tenant_id);
-    j queen.job_row_v2 := queen._job_status(v_tenant, p_reference, p_group => NULL);
-    r_place queen.job_journal := queen._signal_place(v_tenant, j);
+    r_status queen.job_row_v2 := queen._job_status(v_tenant, p_reference, p_group => NULL);
+    r_place queen.job_journal := queen._signal_place(v_tenant, r_status);
     v_forgotten queen.job_journal[];
     v_spawns text[]; -- the names of the forgotten ones
     v_result json;
-    r queen.replay_row;
+    r_result queen.replay_row;
 BEGIN
     IF p_dry_run IS NULL THEN
         PERFORM queen._raise('QN400', 'p_dry_run must not be null', 'p_dry_run');
-    ELSIF j.dead_letter_id IS NULL OR j.state <> 'dead_letter' THEN
-        PERFORM queen._raise('QN409', CASE WHEN j.state = 'dead_letter' THEN 'the dead letter of the job has been deleted'
-            ELSE format('the job is %s, and only a dead letter can be redriven', j.state) END, 'reference');
+    ELSIF r_status.dead_letter_id IS NULL OR r_status.state <> 'dead_letter' THEN
+        PERFORM queen._raise('QN409', CASE WHEN r_status.state = 'dead_letter' THEN 'the dead letter of the job has been deleted'
+            ELSE format('the job is %s, and only a dead letter can be redriven', r_status.state) END, 'reference');
     END IF;
     v_forgotten := queen._entries_to_forget(r_place.partition_id, r_place."offset", p_from_step);
     v_spawns := ARRAY(SELECT f.name FROM unnest(v_forgotten) f WHERE f.kind = 'spawn');
@@ -57,12 +57,13 @@ BEGIN
           AND x.kind NOT IN ('rewind', 'mailbox_end')
     ) e;
     IF NOT p_dry_run THEN
-        SELECT * INTO r FROM queen.replay_dead_letter_v1(j.dead_letter_id, p_tenant_id => v_tenant, p_sealed_payload => p_sealed_payload);
-        IF r.result <> 'moved' THEN
-            PERFORM queen._raise('QN409', coalesce(r.error, 'the dead letter has just been redriven or deleted'),
-                CASE WHEN r.result = 'failed' THEN 'payload' ELSE 'reference' END);
+        SELECT * INTO r_result
+        FROM queen.replay_dead_letter_v1(r_status.dead_letter_id, p_tenant_id => v_tenant, p_sealed_payload => p_sealed_payload);
+        IF r_result.result <> 'moved' THEN
+            PERFORM queen._raise('QN409', coalesce(r_result.error, 'the dead letter has just been redriven or deleted'),
+                CASE WHEN r_result.result = 'failed' THEN 'payload' ELSE 'reference' END);
         ELSIF p_from_step IS NOT NULL THEN
-            PERFORM queen._rewind(j, v_forgotten);
+            PERFORM queen._rewind(r_status, v_forgotten);
         END IF;
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);

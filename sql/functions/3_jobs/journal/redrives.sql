@@ -30,13 +30,14 @@ BEGIN
                 OR CASE WHEN x.kind = 'signal' THEN x.position >= v_position ELSE queen._rewind_order(x) >= v_from END
                 OR x.kind = 'step' AND x.state = 'started' AND p_from_step IS NOT NULL
                 OR x.kind = 'signal' AND x.name = p_from_step COLLATE "C") IS TRUE AS is_forgotten
-            FROM queen.job_journal x WHERE x.partition_id = p_partition_id AND x."offset" = p_offset AND x.kind NOT IN ('rewind', 'mailbox_value')
+            FROM queen.job_journal x
+            WHERE x.partition_id = p_partition_id AND x."offset" = p_offset AND x.kind NOT IN ('rewind', 'mailbox_value')
         )
         -- A wait has no copy of its signal's value, so it cannot outlast the signal.
-        SELECT f FROM entries e CROSS JOIN LATERAL queen._entry(p_partition_id, p_offset, e.kind, e.name, e.number) f
-        WHERE e.is_forgotten
-           OR e.kind = 'signal_wait' AND e.state = 'completed'
-           AND e.name IN (SELECT s.name FROM entries s WHERE s.kind = 'signal' AND s.is_forgotten));
+        SELECT f FROM entries entry CROSS JOIN LATERAL queen._entry(p_partition_id, p_offset, entry.kind, entry.name, entry.number) f
+        WHERE entry.is_forgotten
+           OR entry.kind = 'signal_wait' AND entry.state = 'completed'
+           AND entry.name IN (SELECT s.name FROM entries s WHERE s.kind = 'signal' AND s.is_forgotten));
 END $$;
 
 /*
@@ -52,21 +53,23 @@ BEGIN
     PERFORM queen._put_back_values(p_entries);
     WITH deleted AS (
         DELETE FROM queen.job_journal d WHERE d.ctid = ANY (ARRAY(
-            SELECT e.ctid FROM unnest(p_entries) f CROSS JOIN LATERAL (
+            SELECT e.ctid FROM unnest(p_entries) forgotten CROSS JOIN LATERAL (
                 SELECT x.ctid FROM queen.job_journal x
-                WHERE x.partition_id = f.partition_id AND x."offset" = f."offset" AND x.kind = f.kind AND x.name = f.name
-                  AND x.number = f.number
-                  AND x.created_at = f.created_at -- a signal may have been replaced
+                WHERE x.partition_id = forgotten.partition_id AND x."offset" = forgotten."offset"
+                  AND x.kind = forgotten.kind AND x.name = forgotten.name
+                  AND x.number = forgotten.number
+                  AND x.created_at = forgotten.created_at -- a signal may have been replaced
                 OFFSET 0) e))
         RETURNING d.partition_id, d."offset", d.kind, d.name
     )
     INSERT INTO queen.job_checks (partition_id, "offset", name, item, redriven, redrives)
-    SELECT w.partition_id, w."offset", w.name, c.item, true, true
-    FROM (SELECT DISTINCT * FROM deleted d WHERE d.kind = 'child_wait') w
+    SELECT wait.partition_id, wait."offset", wait.name, child.item, true, true
+    FROM (SELECT DISTINCT * FROM deleted d WHERE d.kind = 'child_wait') wait
     CROSS JOIN LATERAL (
         SELECT x.item FROM queen.job_children x
-        WHERE x.partition_id = w.partition_id AND x."offset" = w."offset" AND x.name = w.name AND x.state NOT IN ('unfinished', 'completed')
-        OFFSET 0) c;
+        WHERE x.partition_id = wait.partition_id AND x."offset" = wait."offset" AND x.name = wait.name
+          AND x.state NOT IN ('unfinished', 'completed')
+        OFFSET 0) child;
 END $$;
 
 /*
@@ -78,37 +81,42 @@ CREATE OR REPLACE FUNCTION queen._forget_failures(p_ids uuid[]) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     PERFORM queen._forget_entries(ARRAY(
-        SELECT f FROM unnest(queen._entries_to_forget(k.partition_id, k."offset", p_from_step => NULL)) f
+        SELECT forgotten FROM unnest(queen._entries_to_forget(journal.partition_id, journal."offset", p_from_step => NULL)) forgotten
         WHERE (
             SELECT true FROM queen.job_journal x
-            WHERE x.partition_id = f.partition_id AND x."offset" = f."offset" AND x.kind = f.kind AND x.name = f.name
-              AND x.number = f.number
+            WHERE x.partition_id = forgotten.partition_id AND x."offset" = forgotten."offset"
+              AND x.kind = forgotten.kind AND x.name = forgotten.name
+              AND x.number = forgotten.number
             FOR UPDATE SKIP LOCKED)))
-    FROM unnest(p_ids) u (id)
-    CROSS JOIN LATERAL (SELECT x.partition_id, x."offset" FROM queen.log_dlq x WHERE x.id = u.id AND (x."offset" >= 0) IS TRUE OFFSET 0) d
-    CROSS JOIN LATERAL queen._journal_of(d.partition_id, d."offset") k
-    WHERE (SELECT true FROM queen.job_journal e WHERE e.partition_id = k.partition_id AND e."offset" = k."offset" LIMIT 1);
+    FROM unnest(p_ids) given (id)
+    CROSS JOIN LATERAL (
+        SELECT x.partition_id, x."offset" FROM queen.log_dlq x WHERE x.id = given.id AND (x."offset" >= 0) IS TRUE OFFSET 0) letter
+    CROSS JOIN LATERAL queen._journal_of(letter.partition_id, letter."offset") journal
+    WHERE (SELECT true FROM queen.job_journal e WHERE e.partition_id = journal.partition_id
+        AND e."offset" = journal."offset" LIMIT 1);
 END $$;
 
 /*
- * Completes the rewind of a job whose dead letter has just been redriven. j is its status from before that.
+ * Completes the rewind of a job whose dead letter has just been redriven. r_status is from before that.
  *
  * Locks:     the forgotten entries, the values that they have taken from the mailbox, and the entries whose totals change.
  * Bounds:    the journal, the failed children of the forgotten waits, and the values that the forgotten steps have emitted.
  *            Checks do the work for the children of forgotten spawns.
  */
-CREATE OR REPLACE FUNCTION queen._rewind(j queen.job_row_v2, p_entries queen.job_journal[]) RETURNS void
+CREATE OR REPLACE FUNCTION queen._rewind(r_status queen.job_row_v2, p_entries queen.job_journal[]) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    k queen._journal_key := queen._journal_of(j.partition_id, j."offset");
+    r_journal queen._journal_key := queen._journal_of(r_status.partition_id, r_status."offset");
 BEGIN
-    UPDATE queen.log_redrives x SET rewound = true WHERE x.origin_partition_id = j.partition_id AND x.origin_offset = j."offset";
-    PERFORM queen._forget_entries(p_entries), queen._recount_entries(k);
+    UPDATE queen.log_redrives x SET rewound = true
+    WHERE x.origin_partition_id = r_status.partition_id AND x.origin_offset = r_status."offset";
+    PERFORM queen._forget_entries(p_entries), queen._recount_entries(r_journal);
     PERFORM queen._forget_spawn(e) FROM unnest(p_entries) e WHERE e.kind = 'spawn';
-    PERFORM queen._retract_emitted(k.partition_id, k."offset", step) FROM unnest(queen._unfinished_emitters(k)) step;
+    PERFORM queen._retract_emitted(r_journal.partition_id, r_journal."offset", step)
+    FROM unnest(queen._unfinished_emitters(r_journal)) step;
     -- A forgotten step can be in the generator of a spawn that is kept. That must read its items again.
     UPDATE queen.job_journal s SET state = 'started', ended_at = NULL
-    WHERE s.partition_id = k.partition_id AND s."offset" = k."offset" AND s.kind = 'spawn' AND EXISTS (
+    WHERE s.partition_id = r_journal.partition_id AND s."offset" = r_journal."offset" AND s.kind = 'spawn' AND EXISTS (
         SELECT FROM unnest(p_entries) e WHERE e.kind <> 'signal' AND e.created_at > s.created_at AND e.created_at < s.ended_at);
 END $$;
 
@@ -117,22 +125,24 @@ END $$;
  *
  * Locks:     the entries whose totals change.
  */
-CREATE OR REPLACE FUNCTION queen._recount_entries(k queen._journal_key) RETURNS void
+CREATE OR REPLACE FUNCTION queen._recount_entries(r_journal queen._journal_key) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r record;
+    r_totals record;
 BEGIN
-    FOR r IN
+    FOR r_totals IN
         SELECT * FROM (
             SELECT x.ctid AS row_id, x.position, x.total_bytes, rank() OVER written AS entries,
                 sum(queen._value_bytes(x.value, x.encrypted)) OVER written AS bytes
-            FROM queen.job_journal x WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.position > 0
+            FROM queen.job_journal x
+            WHERE x.partition_id = r_journal.partition_id AND x."offset" = r_journal."offset" AND x.position > 0
             WINDOW written AS (ORDER BY x.position)) t
         WHERE t.entries < t.position OR t.bytes < t.total_bytes
     LOOP
         UPDATE queen.job_journal e
-        SET call_number = queen._call_of(e), position = least(e.position, r.entries), total_bytes = least(e.total_bytes, r.bytes)
-        WHERE e.ctid = r.row_id;
+        SET call_number = queen._call_of(e), position = least(e.position, r_totals.entries),
+            total_bytes = least(e.total_bytes, r_totals.bytes)
+        WHERE e.ctid = r_totals.row_id;
     END LOOP;
 END $$;
 
@@ -140,14 +150,14 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._latest_rewind(p_partition_id uuid, p_offset bigint) RETURNS text
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    r queen.log_redrives;
+    r_redrive queen.log_redrives;
 BEGIN
     LOOP
-        SELECT * INTO r FROM queen.log_redrives x WHERE x.partition_id = p_partition_id AND x."offset" = p_offset;
-        IF r.rewound OR (r.origin_offset >= 0) IS NOT TRUE THEN
-            RETURN CASE WHEN r.rewound THEN concat_ws('/', p_partition_id, p_offset) END;
+        SELECT * INTO r_redrive FROM queen.log_redrives x WHERE x.partition_id = p_partition_id AND x."offset" = p_offset;
+        IF r_redrive.rewound OR (r_redrive.origin_offset >= 0) IS NOT TRUE THEN
+            RETURN CASE WHEN r_redrive.rewound THEN concat_ws('/', p_partition_id, p_offset) END;
         END IF;
-        p_partition_id := r.origin_partition_id;
-        p_offset := r.origin_offset;
+        p_partition_id := r_redrive.origin_partition_id;
+        p_offset := r_redrive.origin_offset;
     END LOOP;
 END $$;

@@ -17,38 +17,39 @@ DECLARE
     v_timeout text := queen._limit_lock_wait();
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_id text := coalesce(p_id, gen_random_uuid()::text);
-    j queen.job_row_v2 := queen._hold_for_signal(v_tenant, p_reference);
-    r_place queen.job_journal := queen._signal_place(v_tenant, j);
-    r queen.job_journal;
+    r_status queen.job_row_v2 := queen._hold_for_signal(v_tenant, p_reference);
+    r_place queen.job_journal := queen._signal_place(v_tenant, r_status);
+    r_entry queen.job_journal;
     v_refusal text;
     v_is_new boolean := false;
 BEGIN
     IF v_id = '' OR queen._is_bad_name(v_id) THEN
         PERFORM queen._raise('QN400', 'id must have 1 to 255 characters and no control character', 'id');
     END IF;
-    r := queen._value_entry('mailbox entry', v_id, p_value, queen._is_encrypted_job(v_tenant, j, p_reference));
-    r.kind := 'mailbox_value';
-    r.state := 'unread';
-    r.number := r_place.number;
-    IF j."offset" IS NOT NULL THEN -- any other job is held, and has not run
+    r_entry := queen._value_entry('mailbox entry', v_id, p_value, queen._is_encrypted_job(v_tenant, r_status, p_reference));
+    r_entry.kind := 'mailbox_value';
+    r_entry.state := 'unread';
+    r_entry.number := r_place.number;
+    IF r_status."offset" IS NOT NULL THEN -- any other job is held, and has not run
         PERFORM pg_advisory_xact_lock_shared(queen._journal_lock(r_place.partition_id, r_place."offset"));
-        j := queen._job_status(v_tenant, p_reference, p_group => NULL);
+        r_status := queen._job_status(v_tenant, p_reference, p_group => NULL);
     END IF;
-    IF NOT EXISTS (SELECT FROM queen._entry(r_place.partition_id, r_place."offset", r.kind, r.name, r.number)) THEN
-        v_refusal := queen._mailbox_refusal(v_tenant, j, r_place);
+    IF NOT EXISTS (SELECT FROM queen._entry(r_place.partition_id, r_place."offset", r_entry.kind, r_entry.name, r_entry.number)) THEN
+        v_refusal := queen._mailbox_refusal(v_tenant, r_status, r_place);
         IF v_refusal IS NOT NULL THEN
             PERFORM queen._raise('QN409', v_refusal, 'reference');
         ELSIF current_setting('transaction_isolation') <> 'read committed' THEN
             PERFORM queen._check_not_closed_since(r_place);
         END IF;
         -- The value follows the unread ones even if the clock has stepped back.
-        r.created_at := greatest(clock_timestamp(), (
+        r_entry.created_at := greatest(clock_timestamp(), (
             SELECT v.created_at + interval '1 microsecond' FROM queen._unread_values(r_place.partition_id, r_place."offset") v
             ORDER BY v.created_at DESC LIMIT 1));
-        v_is_new := queen._add_entry(r_place.partition_id, r_place."offset", r, queen._value_bytes(r.value, r.encrypted), p_call => 0);
+        v_is_new := queen._add_entry(r_place.partition_id, r_place."offset", r_entry,
+            queen._value_bytes(r_entry.value, r_entry.encrypted), p_call => 0);
     END IF;
     IF v_is_new THEN
-        PERFORM queen._check_mailbox_room(r_place), queen._request_signal_check(j, r_place);
+        PERFORM queen._check_mailbox_room(r_place), queen._request_signal_check(r_status, r_place);
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN NOT v_is_new;

@@ -56,11 +56,13 @@ BEGIN
         FROM calls
         CROSS JOIN LATERAL (
             SELECT NOT queen._has_retries(q, 0) AS is_last_attempt
-            FROM queen.log_open_messages m, queen.queues q
-            WHERE m.partition_id = calls.partition_id AND m.consumer_group = coalesce(calls.consumer_group, '__QUEUE_MODE__')
-              AND m."offset" = calls."offset"
+            FROM queen.log_open_messages delivery, queen.queues q
+            WHERE delivery.partition_id = calls.partition_id
+              AND delivery.consumer_group = coalesce(calls.consumer_group, '__QUEUE_MODE__')
+              AND delivery."offset" = calls."offset"
               AND q.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = calls.partition_id)
-              AND (m.lease_id = calls.lease_id COLLATE "C" AND m.attempts = 1 AND m.expiries = 0 AND m.last_error IS NULL) IS TRUE
+              AND (delivery.lease_id = calls.lease_id COLLATE "C" AND delivery.attempts = 1
+                  AND delivery.expiries = 0 AND delivery.last_error IS NULL) IS TRUE
               AND (q.tenant_id = p_tenant_id AND q.deleted_at IS NULL AND q.has_journals AND q.encryption_enabled IS NOT TRUE) IS TRUE
               AND NOT EXISTS (SELECT FROM queen.log_redrives r WHERE r.partition_id = calls.partition_id AND r."offset" = calls."offset")
               AND NOT EXISTS (SELECT FROM queen.log_cancellations x WHERE x.partition_id = calls.partition_id AND x."offset" = calls."offset")

@@ -22,25 +22,26 @@ DECLARE
     v_offset bigint := coalesce(r_place."offset", queen._job_hash(p_tenant_id, r_ref.queue, r_ref.partition, r_ref.transaction_id));
 BEGIN
     RETURN QUERY
-    SELECT c.* FROM (
-        SELECT DISTINCT k.partition_id, k."offset", k.name, k.item
-        FROM queen._journal_messages(v_id, v_offset) m CROSS JOIN LATERAL (
+    SELECT child.* FROM (
+        SELECT DISTINCT watch.partition_id, watch."offset", watch.name, watch.item
+        FROM queen._journal_messages(v_id, v_offset) message CROSS JOIN LATERAL (
             SELECT * FROM queen.job_checks x
-            WHERE x.watched_id = m.partition_id AND x.watched_offset = m.at AND (x.item > 0) IS TRUE OFFSET 0) k
-    ) w CROSS JOIN LATERAL (
+            WHERE x.watched_id = message.partition_id AND x.watched_offset = message.at AND (x.item > 0) IS TRUE OFFSET 0) watch
+    ) place CROSS JOIN LATERAL (
         SELECT * FROM queen.job_children x
-        WHERE x.partition_id = w.partition_id AND x."offset" = w."offset" AND x.name = w.name AND x.item = w.item OFFSET 0) c;
+        WHERE x.partition_id = place.partition_id AND x."offset" = place."offset"
+          AND x.name = place.name AND x.item = place.item OFFSET 0) child;
 END $$;
 
 -- Returns the child through which a parent would cancel a job, or NULL fields if there is none or it is shared.
 CREATE OR REPLACE FUNCTION queen._unshared_child(p_tenant_id uuid, p_reference text) RETURNS queen.job_children
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    c queen.job_children;
+    r_child queen.job_children;
     r_first queen.job_children;
 BEGIN
-    FOR c IN SELECT * FROM queen._children_of_job(p_tenant_id, p_reference) LOOP
-        r_first := CASE WHEN r_first.item < c.item THEN r_first ELSE c END;
+    FOR r_child IN SELECT * FROM queen._children_of_job(p_tenant_id, p_reference) LOOP
+        r_first := CASE WHEN r_first.item < r_child.item THEN r_first ELSE r_child END;
     END LOOP;
     RETURN CASE WHEN NOT r_first.shared THEN r_first END;
 END $$;
@@ -54,15 +55,15 @@ CREATE OR REPLACE FUNCTION queen._request_sharing(p_tenant_id uuid, p_queue text
     p_producer_sub text) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    c queen.job_children := queen._unshared_child(p_tenant_id, p_holder);
+    r_child queen.job_children := queen._unshared_child(p_tenant_id, p_holder);
     v_timer text;
 BEGIN
-    IF c.item IS NOT NULL THEN
+    IF r_child.item IS NOT NULL THEN
         v_timer := queen._store_repeat(p_tenant_id, p_queue, r_job, p_holder, 'repeats_child', p_sealed, p_producer_sub);
     END IF;
     IF v_timer IS NOT NULL THEN
         INSERT INTO queen.job_checks (partition_id, "offset", name, item, timer_reference)
-        VALUES (c.partition_id, c."offset", c.name, c.item, v_timer);
+        VALUES (r_child.partition_id, r_child."offset", r_child.name, r_child.item, v_timer);
         -- The check decides. The timer's own look is a fallback, for a request that is deleted with its child.
         UPDATE queen.log_timers t SET fire_at = clock_timestamp() + interval '1 minute'
         WHERE t.tenant_id = p_tenant_id AND t.queue = p_queue AND t.timer_key = queen._repeat_key(p_holder, 'repeats_child');
@@ -70,71 +71,75 @@ BEGIN
 END $$;
 
 /*
- * Handles such a request for the child of k, which may have been forgotten and replaced by another. p_timer is the reference of its timer.
+ * Handles such a request for the check's child, which may have been forgotten and replaced by another. p_timer is the
+ * reference of its timer.
  *
  * Locks:     the timer, then the child.
  */
-CREATE OR REPLACE FUNCTION queen._share_child(k queen.job_checks, p_timer text) RETURNS void
+CREATE OR REPLACE FUNCTION queen._share_child(r_check queen.job_checks, p_timer text) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_tenant uuid := (SELECT o.tenant_id FROM queen._journal_owner(k.partition_id, k."offset") o);
-    t queen.log_timers := CASE WHEN v_tenant IS NOT NULL THEN (queen._find_job(v_tenant, queen._parse_reference(p_timer))).timer END;
-    j queen.job_row_v2;
-    c queen.job_children;
+    v_tenant uuid := (SELECT o.tenant_id FROM queen._journal_owner(r_check.partition_id, r_check."offset") o);
+    r_timer queen.log_timers := CASE WHEN v_tenant IS NOT NULL
+        THEN (queen._find_job(v_tenant, queen._parse_reference(p_timer))).timer END;
+    r_status queen.job_row_v2;
+    r_child queen.job_children;
     v_is_canceled boolean;
 BEGIN
-    IF t.key_role IS DISTINCT FROM 'repeats_child' THEN
+    IF r_timer.key_role IS DISTINCT FROM 'repeats_child' THEN
         RETURN;
     END IF;
-    j := queen._job_status(v_tenant, t.repeated_job, p_group => NULL);
-    v_is_canceled := j.state IN ('canceling', 'canceled', 'unknown');
-    SELECT x.* INTO c FROM queen.job_children x, queen._job_status(v_tenant, x.reference, p_group => NULL) s
-    WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.name = k.name AND x.item = k.item
-      AND (s.queue, s.partition, s.transaction_id) = (j.queue, j.partition, j.transaction_id);
+    r_status := queen._job_status(v_tenant, r_timer.repeated_job, p_group => NULL);
+    v_is_canceled := r_status.state IN ('canceling', 'canceled', 'unknown');
+    SELECT x.* INTO r_child FROM queen.job_children x, queen._job_status(v_tenant, x.reference, p_group => NULL) s
+    WHERE x.partition_id = r_check.partition_id AND x."offset" = r_check."offset" AND x.name = r_check.name AND x.item = r_check.item
+      AND (s.queue, s.partition, s.transaction_id) = (r_status.queue, r_status.partition, r_status.transaction_id);
     -- A child that still follows its parent has been canceled by other means, which apply to a duplicate too.
-    IF v_is_canceled AND c.follows IS NOT TRUE THEN
+    IF v_is_canceled AND r_child.follows IS NOT TRUE THEN
         UPDATE queen.log_timers x SET fire_at = clock_timestamp()
-        WHERE x.tenant_id = v_tenant AND x.queue = t.queue AND x.timer_key = t.timer_key AND x.key_role = 'repeats_child';
+        WHERE x.tenant_id = v_tenant AND x.queue = r_timer.queue AND x.timer_key = r_timer.timer_key AND x.key_role = 'repeats_child';
         RETURN;
     END IF;
     DELETE FROM queen.log_timers x
-    WHERE x.tenant_id = v_tenant AND x.queue = t.queue AND x.timer_key = t.timer_key AND x.key_role = 'repeats_child';
+    WHERE x.tenant_id = v_tenant AND x.queue = r_timer.queue AND x.timer_key = r_timer.timer_key AND x.key_role = 'repeats_child';
     UPDATE queen.job_children x SET shared = true
-    WHERE x.partition_id = c.partition_id AND x."offset" = c."offset" AND x.name = c.name AND x.item = c.item
-      AND NOT v_is_canceled AND NOT c.shared;
+    WHERE x.partition_id = r_child.partition_id AND x."offset" = r_child."offset" AND x.name = r_child.name AND x.item = r_child.item
+      AND NOT v_is_canceled AND NOT r_child.shared;
 END $$;
 
 /*
- * Releases the child of k from its parent if it is shared, instead of canceling it, and reports whether it is.
+ * Releases the check's child from its parent if it is shared, instead of canceling it, and reports whether it is.
  *
  * Locks:     for each child that stands for the same job, the counts of its spawn, the child and its checks.
  */
-CREATE OR REPLACE FUNCTION queen._release_shared(k queen.job_checks) RETURNS boolean
+CREATE OR REPLACE FUNCTION queen._release_shared(r_check queen.job_checks) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_shared queen.job_children := (
         SELECT x FROM queen.job_children x
-        WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.name = k.name AND x.item = k.item
+        WHERE x.partition_id = r_check.partition_id AND x."offset" = r_check."offset"
+          AND x.name = r_check.name AND x.item = r_check.item
           AND (x.shared AND x.state IN ('unfinished', 'dead_letter')) IS TRUE);
     v_tenant uuid;
-    c queen.job_children;
-    j queen.job_row_v2;
+    r_child queen.job_children;
+    r_status queen.job_row_v2;
 BEGIN
     IF r_shared.item IS NOT NULL THEN
-        v_tenant := (SELECT o.tenant_id FROM queen._journal_owner(k.partition_id, k."offset") o);
+        v_tenant := (SELECT o.tenant_id FROM queen._journal_owner(r_check.partition_id, r_check."offset") o);
     END IF;
     IF v_tenant IS NULL THEN
         RETURN false;
     END IF;
-    j.finished_at := clock_timestamp();
-    FOREACH c IN ARRAY r_shared || ARRAY(
+    r_status.finished_at := clock_timestamp();
+    FOREACH r_child IN ARRAY r_shared || ARRAY(
         SELECT x FROM queen._children_of_job(v_tenant, r_shared.reference) x
-        WHERE (x.partition_id, x."offset", x.name) = (k.partition_id, k."offset", k.name) AND x.item <> k.item
+        WHERE (x.partition_id, x."offset", x.name) = (r_check.partition_id, r_check."offset", r_check.name) AND x.item <> r_check.item
           AND x.state IN ('unfinished', 'dead_letter'))
     LOOP
-        PERFORM queen._copy_result(v_tenant, c, j, 'canceled');
+        PERFORM queen._copy_result(v_tenant, r_child, r_status, 'canceled');
         DELETE FROM queen.job_checks d
-        WHERE d.partition_id = c.partition_id AND d."offset" = c."offset" AND d.name = c.name AND d.item = c.item
+        WHERE d.partition_id = r_child.partition_id AND d."offset" = r_child."offset"
+          AND d.name = r_child.name AND d.item = r_child.item
           AND d.timer_reference IS NULL;
     END LOOP;
     RETURN true;

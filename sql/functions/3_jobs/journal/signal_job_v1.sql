@@ -13,24 +13,26 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();
     v_tenant uuid := queen._tenant(p_tenant_id);
-    j queen.job_row_v2 := queen._hold_for_signal(v_tenant, p_reference);
-    r queen.job_journal := queen._value_entry('signal', p_name, p_value, queen._is_encrypted_job(v_tenant, j, p_reference));
-    r_place queen.job_journal := queen._signal_place(v_tenant, j);
+    r_status queen.job_row_v2 := queen._hold_for_signal(v_tenant, p_reference);
+    r_entry queen.job_journal := queen._value_entry('signal', p_name, p_value,
+        queen._is_encrypted_job(v_tenant, r_status, p_reference));
+    r_place queen.job_journal := queen._signal_place(v_tenant, r_status);
     v_is_new boolean := false;
 BEGIN
-    r.number := r_place.number;
-    IF j.state = 'dead_letter' THEN -- it replaces a signal whose value has ended the job
+    r_entry.number := r_place.number;
+    IF r_status.state = 'dead_letter' THEN -- it replaces a signal whose value has ended the job
         DELETE FROM queen.job_journal e
         WHERE e.partition_id = r_place.partition_id AND e."offset" = r_place."offset" AND e.kind = 'signal' AND e.name = p_name COLLATE "C"
-          AND e.number = r.number AND e.reopened;
+          AND e.number = r_entry.number AND e.reopened;
     END IF;
-    IF j.state NOT IN ('completed', 'canceled') THEN
-        v_is_new := queen._add_entry(r_place.partition_id, r_place."offset", r, queen._value_bytes(r.value, r.encrypted), p_call => 0);
-    ELSIF NOT EXISTS (SELECT FROM queen._entry(r_place.partition_id, r_place."offset", 'signal', p_name, r.number)) THEN
-        PERFORM queen._raise('QN409', format('the job is %s, so it takes no further signal', j.state), 'reference');
+    IF r_status.state NOT IN ('completed', 'canceled') THEN
+        v_is_new := queen._add_entry(r_place.partition_id, r_place."offset", r_entry,
+            queen._value_bytes(r_entry.value, r_entry.encrypted), p_call => 0);
+    ELSIF NOT EXISTS (SELECT FROM queen._entry(r_place.partition_id, r_place."offset", 'signal', p_name, r_entry.number)) THEN
+        PERFORM queen._raise('QN409', format('the job is %s, so it takes no further signal', r_status.state), 'reference');
     END IF;
     IF v_is_new THEN
-        PERFORM queen._request_signal_check(j, r_place);
+        PERFORM queen._request_signal_check(r_status, r_place);
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN NOT v_is_new;
@@ -49,51 +51,54 @@ COMMENT ON FUNCTION queen.signal_job_v1(text, text, json, uuid) IS
 CREATE OR REPLACE FUNCTION queen._hold_for_signal(p_tenant_id uuid, p_reference text) RETURNS queen.job_row_v2
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    j queen.job_row_v2;
-    t queen.log_timers;
+    r_status queen.job_row_v2;
+    r_timer queen.log_timers;
 BEGIN
     LOOP
-        j := queen._job_status(p_tenant_id, p_reference, p_group => NULL);
-        IF j.state = 'scheduled' THEN
-            t := (queen._find_job(p_tenant_id, queen._parse_reference(p_reference))).timer;
-            IF t.transaction_id = t.message_id::text AND NOT EXISTS (
-                SELECT FROM queen._named_queue(p_tenant_id, t.queue) q WHERE queen._records_completions(q.id)) THEN
+        r_status := queen._job_status(p_tenant_id, p_reference, p_group => NULL);
+        IF r_status.state = 'scheduled' THEN
+            r_timer := (queen._find_job(p_tenant_id, queen._parse_reference(p_reference))).timer;
+            IF r_timer.transaction_id = r_timer.message_id::text AND NOT EXISTS (
+                SELECT FROM queen._named_queue(p_tenant_id, r_timer.queue) q WHERE queen._records_completions(q.id)) THEN
                 PERFORM queen._raise('QN409', 'the timer is not a job of a task, so it takes no signal', 'reference');
             END IF;
             PERFORM FROM queen.log_timers x
-            WHERE x.tenant_id = p_tenant_id AND x.queue = t.queue AND x.timer_key = t.timer_key AND x.created_at = t.created_at
+            WHERE x.tenant_id = p_tenant_id AND x.queue = r_timer.queue AND x.timer_key = r_timer.timer_key
+              AND x.created_at = r_timer.created_at
             FOR KEY SHARE;
-        ELSIF j.state = 'dead_letter' AND j."offset" IS NULL THEN
-            PERFORM FROM queen.log_dlq d WHERE d.id = j.dead_letter_id FOR KEY SHARE;
-        ELSIF j.state = 'pending' AND j.partition_id IS NULL THEN
+        ELSIF r_status.state = 'dead_letter' AND r_status."offset" IS NULL THEN
+            PERFORM FROM queen.log_dlq d WHERE d.id = r_status.dead_letter_id FOR KEY SHARE;
+        ELSIF r_status.state = 'pending' AND r_status.partition_id IS NULL THEN
             PERFORM WHERE queen._mark_signaled(queen._find_arrival(p_tenant_id, queen._parse_reference(p_reference)));
         ELSE
-            RETURN j;
+            RETURN r_status;
         END IF;
         IF FOUND THEN
-            RETURN j;
+            RETURN r_status;
         END IF;
     END LOOP;
 END $$;
 
 -- Reports whether the values that are sent to a job must be encrypted. A redrive may have moved the job to another queue.
-CREATE OR REPLACE FUNCTION queen._is_encrypted_job(p_tenant_id uuid, j queen.job_row_v2, p_reference text) RETURNS boolean
+CREATE OR REPLACE FUNCTION queen._is_encrypted_job(p_tenant_id uuid, r_status queen.job_row_v2, p_reference text) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN EXISTS (
-        SELECT FROM unnest(ARRAY[j.queue, (queen._parse_reference(p_reference)).queue]) n (name), queen._named_queue(p_tenant_id, n.name) q
+        SELECT FROM unnest(ARRAY[r_status.queue, (queen._parse_reference(p_reference)).queue]) n (name),
+            queen._named_queue(p_tenant_id, n.name) q
         WHERE q.encryption_enabled);
 END $$;
 
 -- Requests the check that follows a new signal or value. It wakes the job, or finds that its timer has been replaced.
-CREATE OR REPLACE FUNCTION queen._request_signal_check(j queen.job_row_v2, r_place queen.job_journal) RETURNS void
+CREATE OR REPLACE FUNCTION queen._request_signal_check(r_status queen.job_row_v2, r_place queen.job_journal) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    IF j.state = 'scheduled' THEN
+    IF r_status.state = 'scheduled' THEN
         INSERT INTO queen.job_checks (partition_id, "offset", due_at, timer_reference)
-        VALUES (r_place.partition_id, r_place."offset", greatest(j.run_at, now()) + interval '1 minute',
-            queen._encode_reference(j.queue, j.partition, j.transaction_id, p_offset => NULL, p_deliver_at => NULL));
-    ELSIF j."offset" IS NOT NULL THEN
+        VALUES (r_place.partition_id, r_place."offset", greatest(r_status.run_at, now()) + interval '1 minute',
+            queen._encode_reference(r_status.queue, r_status.partition, r_status.transaction_id,
+                p_offset => NULL, p_deliver_at => NULL));
+    ELSIF r_status."offset" IS NOT NULL THEN
         INSERT INTO queen.job_checks (partition_id, "offset") VALUES (r_place.partition_id, r_place."offset");
     END IF;
 END $$;

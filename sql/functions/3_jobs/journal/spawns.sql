@@ -6,31 +6,33 @@
  * A child belongs to one parent, so nothing may make it the duplicate or replacement of another job. An item's id therefore
  * gets a suffix that is unique to the spawn, and it has no debounce key.
  */
-CREATE OR REPLACE FUNCTION queen._child_options(j queen._held_job, s queen.job_spawns, p_options jsonb) RETURNS jsonb
+CREATE OR REPLACE FUNCTION queen._child_options(r_job queen._held_job, r_spawn queen.job_spawns, p_options jsonb) RETURNS jsonb
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_scope text := (
         SELECT concat_ws('/', e.partition_id, e."offset", extract(epoch FROM e.created_at), to_json(e.name))
-        FROM queen._entry(s.partition_id, s."offset", 'spawn', s.name, 0) e);
-    r record;
+        FROM queen._entry(r_spawn.partition_id, r_spawn."offset", 'spawn', r_spawn.name, 0) e);
+    r_parent record;
 BEGIN
-    SELECT queen._encode_reference(q.name, p.name, queen._id_at(p.id, p.log_start, j."offset"), j."offset",
+    SELECT queen._encode_reference(q.name, p.name, queen._id_at(p.id, p.log_start, r_job."offset"), r_job."offset",
         p_deliver_at => NULL) AS reference,
-        (SELECT nullif(m.headers[queen._frame_position(m, j."offset")]::json ->> 'regent-priority', 'normal')
-         FROM queen._segment_at(p.id, j."offset") m, queen._named_queue(j.tenant_id, s.queue) c WHERE NOT c.ordered) AS priority
-    INTO r FROM queen.log_partitions p, LATERAL (SELECT x.name FROM queen.queues x WHERE x.id = p.queue_id OFFSET 0) q
-    WHERE p.id = j.partition_id;
+        (SELECT nullif(m.headers[queen._frame_position(m, r_job."offset")]::json ->> 'regent-priority', 'normal')
+         FROM queen._segment_at(p.id, r_job."offset") m, queen._named_queue(r_job.tenant_id, r_spawn.queue) c
+         WHERE NOT c.ordered) AS priority
+    INTO r_parent FROM queen.log_partitions p, LATERAL (SELECT x.name FROM queen.queues x WHERE x.id = p.queue_id OFFSET 0) q
+    WHERE p.id = r_job.partition_id;
     RETURN (
-        SELECT coalesce(jsonb_agg(o.value - '{generatedId,debounceKey}'::text[] || jsonb_strip_nulls(jsonb_build_object(
+        SELECT coalesce(jsonb_agg(option.value - '{generatedId,debounceKey}'::text[] || jsonb_strip_nulls(jsonb_build_object(
             -- Only an id of many kilobytes makes the reference too long for a header.
-            'headers', coalesce(nullif(o.value -> 'headers', 'null'), '{}')
-                || jsonb_build_object('regent-parent', CASE WHEN length(r.reference) <= 2000 THEN r.reference END),
-            'transactionId', CASE WHEN NOT o.value ? 'generatedId'
-                THEN left(i.id, 100) || '@' || left(replace(queen._hash_uuid(v_scope || i.id)::text, '-', ''), 20) END,
-            'priority', CASE WHEN r.priority IN ('high', 'low')
-                AND coalesce(o.value ->> 'priority', o.value #>> '{headers,regent-priority}',
-                nullif(o.value ->> 'partition', 'Default')) IS NULL THEN r.priority END)) ORDER BY o.ordinality), '[]')
-        FROM jsonb_array_elements(p_options) WITH ORDINALITY o, nullif(o.value ->> 'transactionId', '') i (id));
+            'headers', coalesce(nullif(option.value -> 'headers', 'null'), '{}')
+                || jsonb_build_object('regent-parent', CASE WHEN length(r_parent.reference) <= 2000 THEN r_parent.reference END),
+            'transactionId', CASE WHEN NOT option.value ? 'generatedId'
+                THEN left(given.id, 100) || '@' || left(replace(queen._hash_uuid(v_scope || given.id)::text, '-', ''), 20) END,
+            'priority', CASE WHEN r_parent.priority IN ('high', 'low')
+                AND coalesce(option.value ->> 'priority', option.value #>> '{headers,regent-priority}',
+                nullif(option.value ->> 'partition', 'Default')) IS NULL THEN r_parent.priority END))
+                    ORDER BY option.ordinality), '[]')
+        FROM jsonb_array_elements(p_options) WITH ORDINALITY option, nullif(option.value ->> 'transactionId', '') given (id));
 END $$;
 
 /*
@@ -39,64 +41,65 @@ END $$;
  * Raises:    QN400 for an invalid name or p_call; QN409 without the lease, or with detail p_keyed if the earlier items were
  *            identified in the other way; QN413 if the journal is full.
  */
-CREATE OR REPLACE FUNCTION queen._lock_spawn(j queen._held_job, p_name text, p_queue text, p_keyed boolean, p_call integer)
+CREATE OR REPLACE FUNCTION queen._lock_spawn(r_job queen._held_job, p_name text, p_queue text, p_keyed boolean, p_call integer)
 RETURNS queen.job_spawns
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    e queen.job_journal;
-    s queen.job_spawns;
+    r_entry queen.job_journal;
+    r_spawn queen.job_spawns;
 BEGIN
     PERFORM queen._check_entry_name(p_name), queen._check_timer_key(p_queue, '-');
-    PERFORM queen._free_spawn_name(j, p_name) WHERE queen._is_forgotten(j.journal_id, j.journal_offset, p_name);
-    e.kind := 'spawn';
-    e.name := p_name;
-    e.state := 'started';
-    IF queen._add_entry(j.journal_id, j.journal_offset, e, 0, p_call) THEN
+    PERFORM queen._free_spawn_name(r_job, p_name) WHERE queen._is_forgotten(r_job.journal_id, r_job.journal_offset, p_name);
+    r_entry.kind := 'spawn';
+    r_entry.name := p_name;
+    r_entry.state := 'started';
+    IF queen._add_entry(r_job.journal_id, r_job.journal_offset, r_entry, 0, p_call) THEN
         INSERT INTO queen.job_spawns (partition_id, "offset", pass, items, children, keyed, name, lease_id, queue)
-        VALUES (j.journal_id, j.journal_offset, 0, 0, 0, p_keyed, p_name, '', p_queue);
+        VALUES (r_job.journal_id, r_job.journal_offset, 0, 0, 0, p_keyed, p_name, '', p_queue);
     END IF;
-    SELECT * INTO s FROM queen.job_spawns x
-    WHERE x.partition_id = j.journal_id AND x."offset" = j.journal_offset AND x.name = p_name COLLATE "C"
+    SELECT * INTO r_spawn FROM queen.job_spawns x
+    WHERE x.partition_id = r_job.journal_id AND x."offset" = r_job.journal_offset AND x.name = p_name COLLATE "C"
     FOR UPDATE;
-    PERFORM queen._leased_job(j.partition_id, j."offset", j.lease_id, j.consumer_group, j.tenant_id); -- a later run may have had the lock
-    IF (SELECT x.state FROM queen._entry(j.journal_id, j.journal_offset, 'spawn', p_name, 0) x) = 'completed' THEN
+    -- A later run may have had the lock.
+    PERFORM queen._leased_job(r_job.partition_id, r_job."offset", r_job.lease_id, r_job.consumer_group, r_job.tenant_id);
+    IF (SELECT x.state FROM queen._entry(r_job.journal_id, r_job.journal_offset, 'spawn', p_name, 0) x) = 'completed' THEN
         RETURN NULL;
-    ELSIF s.keyed <> p_keyed AND s.children > 0 THEN
+    ELSIF r_spawn.keyed <> p_keyed AND r_spawn.children > 0 THEN
         PERFORM queen._raise('QN409', 'the encryption of the children''s queue has changed during their spawn', 'p_keyed');
-    ELSIF s.lease_id <> j.lease_id THEN
-        s.pass := s.pass + 1;
-        s.items := 0;
+    ELSIF r_spawn.lease_id <> r_job.lease_id THEN
+        r_spawn.pass := r_spawn.pass + 1;
+        r_spawn.items := 0;
     END IF;
-    s.keyed := p_keyed;
-    s.queue := p_queue;
-    RETURN s;
+    r_spawn.keyed := p_keyed;
+    r_spawn.queue := p_queue;
+    RETURN r_spawn;
 END $$;
 
 -- Raises QN400 if a job of an encrypted task is about to get a child whose payload and output would be plaintext.
-CREATE OR REPLACE FUNCTION queen._require_encrypted_children(j queen._held_job, s queen.job_spawns) RETURNS void
+CREATE OR REPLACE FUNCTION queen._require_encrypted_children(r_job queen._held_job, r_spawn queen.job_spawns) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     PERFORM queen._raise('QN400', format('task %s is encrypted, so spawn %s cannot have children of task %s, which is not; run: '
-        'regent queue configure %s --encryption-enabled, and redrive this job', to_json(q.name), to_json(s.name), to_json(s.queue), s.queue),
+        'regent queue configure %s --encryption-enabled, and redrive this job', to_json(q.name), to_json(r_spawn.name), to_json(r_spawn.queue), r_spawn.queue),
         'queue')
     FROM queen.queues q
-    WHERE q.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = j.partition_id)
-      AND CASE WHEN q.encryption_enabled THEN NOT queen._is_encrypted(j.tenant_id, s.queue) END;
+    WHERE q.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = r_job.partition_id)
+      AND CASE WHEN q.encryption_enabled THEN NOT queen._is_encrypted(r_job.tenant_id, r_spawn.queue) END;
 END $$;
 
 -- Returns the key of an item in job_child_keys. The function is inlined.
-CREATE OR REPLACE FUNCTION queen._item_key(s queen.job_spawns, p_item text) RETURNS uuid
+CREATE OR REPLACE FUNCTION queen._item_key(r_spawn queen.job_spawns, p_item text) RETURNS uuid
 LANGUAGE sql STABLE AS $$
-    SELECT queen._hash_uuid(concat_ws(E'\x1f', s.partition_id, s."offset", s.name, p_item))
+    SELECT queen._hash_uuid(concat_ws(E'\x1f', r_spawn.partition_id, r_spawn."offset", r_spawn.name, p_item))
 $$;
 
 -- Returns how many children of earlier passes have an item that this pass has not yet matched.
-CREATE OR REPLACE FUNCTION queen._unmatched_children(s queen.job_spawns, p_item text) RETURNS integer
+CREATE OR REPLACE FUNCTION queen._unmatched_children(r_spawn queen.job_spawns, p_item text) RETURNS integer
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN coalesce((
-        SELECT greatest(k.children, k.seen) - CASE WHEN k.pass = s.pass THEN k.seen ELSE 0 END
-        FROM queen.job_child_keys k WHERE k.key = queen._item_key(s, p_item)), 0);
+        SELECT greatest(k.children, k.seen) - CASE WHEN k.pass = r_spawn.pass THEN k.seen ELSE 0 END
+        FROM queen.job_child_keys k WHERE k.key = queen._item_key(r_spawn, p_item)), 0);
 END $$;
 
 /*
@@ -107,7 +110,7 @@ END $$;
  * without a key. A new one is recorded without its key if p_computes_keys, unless p_options gives it an id of its own. Its identity
  * then lacks the payload, so only the key tells the jobs of two customers with the same id apart.
  */
-CREATE OR REPLACE FUNCTION queen._item_identities(s queen.job_spawns, p_items text[], p_keyless text[], p_computes_keys boolean,
+CREATE OR REPLACE FUNCTION queen._item_identities(r_spawn queen.job_spawns, p_items text[], p_keyless text[], p_computes_keys boolean,
     p_options jsonb) RETURNS text[]
 LANGUAGE plpgsql STABLE
 SET enable_sort = on AS $$
@@ -121,34 +124,36 @@ BEGIN
             SELECT CASE WHEN o.value ->> 'transactionId' <> '' AND NOT o.value ? 'generatedId' THEN o.item ELSE o.keyless END
             FROM ROWS FROM (jsonb_array_elements(p_options), unnest(p_items), unnest(p_keyless)) o (value, item, keyless));
     END IF;
-    IF s.pass = 1 THEN
+    IF r_spawn.pass = 1 THEN
         RETURN v_new;
     END IF;
     RETURN ARRAY(
-        SELECT CASE WHEN j.is_matched THEN j.item
-            WHEN row_number() OVER (PARTITION BY j.keyless COLLATE "C", j.is_matched ORDER BY j.item <> j.keyless, j.i)
-                <= queen._unmatched_children(s, j.keyless) THEN j.keyless
-            ELSE j.if_new END
+        SELECT CASE WHEN job.is_matched THEN job.item
+            WHEN row_number() OVER (PARTITION BY job.keyless COLLATE "C", job.is_matched ORDER BY job.item <> job.keyless, job.i)
+                <= queen._unmatched_children(r_spawn, job.keyless) THEN job.keyless
+            ELSE job.if_new END
         FROM (
             SELECT u.*, u.item <> u.keyless
-                AND row_number() OVER (PARTITION BY u.item COLLATE "C" ORDER BY u.i) <= queen._unmatched_children(s, u.item) AS is_matched
-            FROM unnest(p_items, p_keyless, v_new) WITH ORDINALITY u (item, keyless, if_new, i)) j
-        ORDER BY j.i);
+                AND row_number() OVER (PARTITION BY u.item COLLATE "C" ORDER BY u.i)
+                    <= queen._unmatched_children(r_spawn, u.item) AS is_matched
+            FROM unnest(p_items, p_keyless, v_new) WITH ORDINALITY u (item, keyless, if_new, i)) job
+        ORDER BY job.i);
 END $$;
 
 -- Counts the items of a chunk, and returns those that need a child. Each child of an earlier pass stands for one equal item.
-CREATE OR REPLACE FUNCTION queen._new_items(s queen.job_spawns, p_items text[]) RETURNS TABLE (item integer, key uuid)
+CREATE OR REPLACE FUNCTION queen._new_items(r_spawn queen.job_spawns, p_items text[]) RETURNS TABLE (item integer, key uuid)
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     RETURN QUERY
     WITH items AS MATERIALIZED (
-        SELECT queen._item_key(s, u.item) AS key, array_agg(u.i::integer ORDER BY u.i) AS positions
+        SELECT queen._item_key(r_spawn, u.item) AS key, array_agg(u.i::integer ORDER BY u.i) AS positions
         FROM unnest(p_items) WITH ORDINALITY u (item, i) GROUP BY 1
     ), counted AS (
         INSERT INTO queen.job_child_keys AS k (key, pass, seen, children)
-        SELECT i.key, s.pass, cardinality(i.positions), 0 FROM items i
+        SELECT i.key, r_spawn.pass, cardinality(i.positions), 0 FROM items i
         ON CONFLICT ON CONSTRAINT job_child_keys_pkey DO UPDATE
-        SET pass = s.pass, seen = excluded.seen + CASE WHEN k.pass = s.pass THEN k.seen ELSE 0 END, children = greatest(k.children, k.seen)
+        SET pass = r_spawn.pass, seen = excluded.seen + CASE WHEN k.pass = r_spawn.pass THEN k.seen ELSE 0 END,
+            children = greatest(k.children, k.seen)
         RETURNING k.key, k.seen - k.children AS missing
     )
     SELECT unnest(i.positions[cardinality(i.positions) - c.missing + 1 :]), i.key
@@ -176,13 +181,13 @@ LANGUAGE sql STABLE AS $$
 $$;
 
 -- Reports whether a job or one of its ancestors has the unique key of one of its children in a queue.
-CREATE OR REPLACE FUNCTION queen._ancestor_has_key(j queen._held_job, p_queue_id uuid, p_jobs queen._new_job[]) RETURNS boolean
+CREATE OR REPLACE FUNCTION queen._ancestor_has_key(r_job queen._held_job, p_queue_id uuid, p_jobs queen._new_job[]) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_keys text[] := ARRAY(SELECT c.unique_key FROM unnest(p_jobs) c WHERE c.unique_key IS NOT NULL);
 BEGIN
     RETURN v_keys <> '{}' AND EXISTS (
-        SELECT FROM queen._ancestors(j.partition_id, j."offset") a
+        SELECT FROM queen._ancestors(r_job.partition_id, r_job."offset") a
         WHERE CASE WHEN (SELECT o.queue_id FROM queen._owner(a.partition_id) o) = p_queue_id THEN
             (SELECT queen._unique_key(s.headers[queen._frame_position(s, a.at)]) FROM queen._segment_at(a.partition_id, a.at) s)
                 = ANY (v_keys) END);
@@ -194,47 +199,52 @@ END $$;
  *
  * Raises:    QN400 for a child that could never run, because an ancestor has its unique key or precedes it in an ordered partition.
  */
-CREATE OR REPLACE FUNCTION queen._watch_children(j queen._held_job, s queen.job_spawns, p_jobs queen._new_job[], p_keys uuid[],
+CREATE OR REPLACE FUNCTION queen._watch_children(r_job queen._held_job,
+    r_spawn queen.job_spawns, p_jobs queen._new_job[], p_keys uuid[],
     p_stored queen.enqueued_job_v2[]) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_queue record;
     v_is_blocked boolean;
 BEGIN
-    SELECT q.id, q.ordered INTO r_queue FROM queen._named_queue(j.tenant_id, s.queue) q;
+    SELECT q.id, q.ordered INTO r_queue FROM queen._named_queue(r_job.tenant_id, r_spawn.queue) q;
     WITH children AS MATERIALIZED (
-        SELECT s.children + e.item + 1 AS item, e.key, e.reference, e.duplicate, e.due_at, r.partition, r.transaction_id,
-            coalesce((d.status)."offset", r."offset") AS at,
-            coalesce((d.status).partition_id, (SELECT p.id FROM queen._named_partition(r_queue.id, r.partition) p)) AS partition_id
+        SELECT r_spawn.children + job.item + 1 AS item, job.key, job.reference, job.duplicate,
+            job.due_at, parsed.partition, parsed.transaction_id,
+            coalesce((original.status)."offset", parsed."offset") AS at,
+            coalesce((original.status).partition_id,
+                (SELECT p.id FROM queen._named_partition(r_queue.id, parsed.partition) p)) AS partition_id
         FROM (
             SELECT (u.e).item, (u.e).reference, (u.e).duplicate, u.key,
                 least((u.job).expires_at, (u.job).deliver_at + interval '1 minute') AS due_at
             FROM (SELECT unnest(p_stored) AS e, unnest(p_keys) AS key, unnest(p_jobs) AS job) u
-        ) e
-        CROSS JOIN LATERAL queen._parse_reference(e.reference) r
-        CROSS JOIN LATERAL (SELECT CASE WHEN e.duplicate THEN queen._job_status(j.tenant_id, e.reference,
-            p_group => NULL) END OFFSET 0) d (status)
+        ) job
+        CROSS JOIN LATERAL queen._parse_reference(job.reference) parsed
+        CROSS JOIN LATERAL (SELECT CASE WHEN job.duplicate THEN queen._job_status(r_job.tenant_id, job.reference,
+            p_group => NULL) END OFFSET 0) original (status)
     ), listed AS (
         INSERT INTO queen.job_children (partition_id, "offset", key, item, follows, name, reference)
-        SELECT s.partition_id, s."offset", c.key, c.item, NOT c.duplicate, s.name, c.reference FROM children c
+        SELECT r_spawn.partition_id, r_spawn."offset", child.key, child.item, NOT child.duplicate, r_spawn.name, child.reference
+        FROM children child
     ), watched AS (
         INSERT INTO queen.job_checks (partition_id, "offset", name, item, watched_id, watched_offset, due_at)
-        SELECT s.partition_id, s."offset", s.name, c.item, CASE WHEN c.at IS NULL THEN queen._timer_place() ELSE c.partition_id END,
-            coalesce(c.at, queen._job_hash(j.tenant_id, s.queue, c.partition, c.transaction_id)),
-            CASE WHEN c.duplicate THEN now() ELSE least(c.due_at, now() + interval '1 hour') END
-        FROM children c
+        SELECT r_spawn.partition_id, r_spawn."offset", r_spawn.name, child.item,
+            CASE WHEN child.at IS NULL THEN queen._timer_place() ELSE child.partition_id END,
+            coalesce(child.at, queen._job_hash(r_job.tenant_id, r_spawn.queue, child.partition, child.transaction_id)),
+            CASE WHEN child.duplicate THEN now() ELSE least(child.due_at, now() + interval '1 hour') END
+        FROM children child
     ), above AS MATERIALIZED (
-        SELECT * FROM queen._ancestors(j.partition_id, j."offset")
+        SELECT * FROM queen._ancestors(r_job.partition_id, r_job."offset")
     )
-    SELECT bool_or(c.at = a.at OR r_queue.ordered AND (c.at < a.at) IS NOT TRUE) INTO v_is_blocked
-    FROM children c JOIN above a ON a.partition_id = c.partition_id;
-    IF v_is_blocked OR queen._ancestor_has_key(j, r_queue.id, p_jobs) THEN
+    SELECT bool_or(child.at = ancestor.at OR r_queue.ordered AND (child.at < ancestor.at) IS NOT TRUE) INTO v_is_blocked
+    FROM children child JOIN above ancestor ON ancestor.partition_id = child.partition_id;
+    IF v_is_blocked OR queen._ancestor_has_key(r_job, r_queue.id, p_jobs) THEN
         PERFORM queen._raise('QN400',
             format('a child of spawn %s has the task and key of its parent or another ancestor, so it could never run',
-            to_json(s.name)), 'jobs');
+            to_json(r_spawn.name)), 'jobs');
     END IF;
     -- This one is for the parent's cancellation. It is due at once, because one may have committed that could not see it.
     INSERT INTO queen.job_checks (partition_id, "offset", watched_id, watched_offset)
-    SELECT s.partition_id, s."offset", j.partition_id, j."offset"
-    WHERE NOT EXISTS (SELECT FROM queen._watchers(j.partition_id, j."offset", j."offset") w WHERE w.name = '');
+    SELECT r_spawn.partition_id, r_spawn."offset", r_job.partition_id, r_job."offset"
+    WHERE NOT EXISTS (SELECT FROM queen._watchers(r_job.partition_id, r_job."offset", r_job."offset") w WHERE w.name = '');
 END $$;

@@ -17,27 +17,31 @@
  * Locks:     the entry. It waits for a transaction that has begun or recorded the step.
  * Raises:    QN400 for an invalid p_call; QN413 if the journal is full.
  */
-CREATE OR REPLACE FUNCTION queen._store_step(j queen._held_job, r queen.job_journal, p_call integer) RETURNS queen.job_journal
+CREATE OR REPLACE FUNCTION queen._store_step(r_job queen._held_job, r_entry queen.job_journal, p_call integer)
+RETURNS queen.job_journal
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_bytes integer := queen._value_bytes(r.value, r.encrypted);
+    v_bytes integer := queen._value_bytes(r_entry.value, r_entry.encrypted);
 BEGIN
-    r := queen._next_entry(j.journal_id, j.journal_offset, r, v_bytes);
+    r_entry := queen._next_entry(r_job.journal_id, r_job.journal_offset, r_entry, v_bytes);
     INSERT INTO queen.job_journal AS e (partition_id, "offset", created_at, number, position, total_bytes, encrypted, reopened,
         kind, name, state, error, value, errors, error_type, failed_lease_id, call_number)
-    VALUES (r.partition_id, r."offset", r.created_at, 0, r.position, r.total_bytes, r.encrypted, false,
-        'step', r.name, r.state, r.error, r.value, r.errors, r.error_type, r.failed_lease_id,
-        queen._call_number(r.partition_id, r."offset", 'step', p_call))
+    VALUES (r_entry.partition_id, r_entry."offset", r_entry.created_at, 0, r_entry.position,
+        r_entry.total_bytes, r_entry.encrypted, false,
+        'step', r_entry.name, r_entry.state, r_entry.error, r_entry.value, r_entry.errors, r_entry.error_type, r_entry.failed_lease_id,
+        queen._call_number(r_entry.partition_id, r_entry."offset", 'step', p_call))
     ON CONFLICT ON CONSTRAINT job_journal_pkey DO UPDATE
-    SET created_at = r.created_at, encrypted = r.encrypted, state = r.state, error = r.error, value = r.value, errors = r.errors,
-        error_type = r.error_type, failed_lease_id = r.failed_lease_id, call_number = coalesce(e.call_number, excluded.call_number),
+    SET created_at = r_entry.created_at, encrypted = r_entry.encrypted, state = r_entry.state,
+        error = r_entry.error, value = r_entry.value, errors = r_entry.errors,
+        error_type = r_entry.error_type, failed_lease_id = r_entry.failed_lease_id,
+        call_number = coalesce(e.call_number, excluded.call_number),
         -- A step takes its position when it ends, so that its errors use up none.
-        position = CASE WHEN r.state = 'retrying' THEN e.position ELSE r.position END,
-        total_bytes = CASE WHEN r.state = 'retrying' THEN e.total_bytes ELSE r.total_bytes END
+        position = CASE WHEN r_entry.state = 'retrying' THEN e.position ELSE r_entry.position END,
+        total_bytes = CASE WHEN r_entry.state = 'retrying' THEN e.total_bytes ELSE r_entry.total_bytes END
     WHERE e.state = 'retrying' OR e.state = 'started' AND e.begun_xid = pg_current_xact_id()::text::bigint
-    RETURNING e.* INTO r;
-    PERFORM queen._check_journal_size(r, v_bytes);
-    RETURN r;
+    RETURNING e.* INTO r_entry;
+    PERFORM queen._check_journal_size(r_entry, v_bytes);
+    RETURN r_entry;
 END $$;
 
 -- Raises QN400 for a step whose function has ended the transaction that it was given.
@@ -49,22 +53,22 @@ BEGIN
 END $$;
 
 -- Returns the entry that has kept a step from being stored. Raises as _refuse_own_commit if that has no result.
-CREATE OR REPLACE FUNCTION queen._ended_step(j queen._held_job, p_name text) RETURNS queen.job_journal
+CREATE OR REPLACE FUNCTION queen._ended_step(r_job queen._held_job, p_name text) RETURNS queen.job_journal
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r queen.job_journal := (SELECT e FROM queen._entry(j.journal_id, j.journal_offset, 'step', p_name, 0) e);
+    r_entry queen.job_journal := (SELECT e FROM queen._entry(r_job.journal_id, r_job.journal_offset, 'step', p_name, 0) e);
 BEGIN
-    IF r.state = 'started' THEN
+    IF r_entry.state = 'started' THEN
         PERFORM queen._refuse_own_commit(p_name);
     END IF;
-    RETURN r;
+    RETURN r_entry;
 END $$;
 
 -- Raises QN409 for a step that could not be stored, or as _ended_step.
-CREATE OR REPLACE FUNCTION queen._refuse_recorded(j queen._held_job, p_name text) RETURNS void
+CREATE OR REPLACE FUNCTION queen._refuse_recorded(r_job queen._held_job, p_name text) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    PERFORM queen._ended_step(j, p_name);
+    PERFORM queen._ended_step(r_job, p_name);
     PERFORM queen._raise('QN409', format('step %s has already been recorded', to_json(p_name)), 'name');
 END $$;
 
@@ -74,19 +78,20 @@ END $$;
  * Locks:     the entry; above READ COMMITTED, briefly also the segment and the entry that would close the journal.
  * Raises:    QN400 for a value on an encrypted queue; as _value_entry, _store_step and _require_open_journal.
  */
-CREATE OR REPLACE FUNCTION queen._store_own_result(j queen._held_job, p_name text, p_value json, p_call integer) RETURNS queen.job_journal
+CREATE OR REPLACE FUNCTION queen._store_own_result(r_job queen._held_job, p_name text, p_value json, p_call integer)
+RETURNS queen.job_journal
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r queen.job_journal;
+    r_entry queen.job_journal;
 BEGIN
-    IF j.encrypted AND json_typeof(p_value) <> 'null' THEN
+    IF r_job.encrypted AND json_typeof(p_value) <> 'null' THEN
         PERFORM queen._raise('QN400', 'the queue is encrypted, so a step in a transaction must have the value null', 'value');
     END IF;
-    r := queen._store_step(j, queen._value_entry('step', p_name, p_value, j.encrypted), p_call);
-    IF r.name IS NOT NULL AND current_setting('transaction_isolation') <> 'read committed' THEN
-        PERFORM queen._require_open_journal(j);
+    r_entry := queen._store_step(r_job, queen._value_entry('step', p_name, p_value, r_job.encrypted), p_call);
+    IF r_entry.name IS NOT NULL AND current_setting('transaction_isolation') <> 'read committed' THEN
+        PERFORM queen._require_open_journal(r_job);
     END IF;
-    RETURN r;
+    RETURN r_entry;
 END $$;
 
 /*
@@ -96,61 +101,67 @@ END $$;
  *
  * Locks:     the segment FOR SHARE and the entry of _close_journal, which it releases.
  */
-CREATE OR REPLACE FUNCTION queen._require_open_journal(j queen._held_job) RETURNS void
+CREATE OR REPLACE FUNCTION queen._require_open_journal(r_job queen._held_job) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     PERFORM FROM queen.log_segments s
-    WHERE s.partition_id = j.partition_id AND s.base_offset = (SELECT x.base_offset FROM queen._segment_at(j.partition_id, j."offset") x)
+    WHERE s.partition_id = r_job.partition_id AND s.base_offset = (
+        SELECT x.base_offset FROM queen._segment_at(r_job.partition_id, r_job."offset") x)
     FOR SHARE;
-    PERFORM queen._close_journal(j.journal_id, j.journal_offset);
+    PERFORM queen._close_journal(r_job.journal_id, r_job.journal_offset);
     PERFORM queen._raise('QN001', 'the journal is still open'); -- undoes both
 EXCEPTION WHEN SQLSTATE 'QN001' THEN
     NULL;
 END $$;
 
 -- Returns how often a leased job has failed since it last made progress. In an ordered batch, the count can be another job's.
-CREATE OR REPLACE FUNCTION queen._own_failures(j queen._held_job) RETURNS integer
+CREATE OR REPLACE FUNCTION queen._own_failures(r_job queen._held_job) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     RETURN coalesce((
-        SELECT c.batch_retry_count FROM queen.log_consumers x, queen._cursor_at(x, j."offset") c
-        WHERE x.partition_id = j.partition_id AND x.consumer_group = j.consumer_group AND c.failed_offset = j."offset"), 0);
+        SELECT c.batch_retry_count FROM queen.log_consumers x, queen._cursor_at(x, r_job."offset") c
+        WHERE x.partition_id = r_job.partition_id AND x.consumer_group = r_job.consumer_group
+          AND c.failed_offset = r_job."offset"), 0);
 END $$;
 
 -- Returns the queue of a leased job.
-CREATE OR REPLACE FUNCTION queen._held_queue(j queen._held_job) RETURNS queen.queues
+CREATE OR REPLACE FUNCTION queen._held_queue(r_job queen._held_job) RETURNS queen.queues
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    RETURN (SELECT q FROM queen.queues q WHERE q.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = j.partition_id));
+    RETURN (SELECT q FROM queen.queues q WHERE q.id = (
+        SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = r_job.partition_id));
 END $$;
 
 /*
  * Returns the entry for an error of a step, which is retrying or failed. Without a limit of its own, the step also has no
  * more retries than its job, so the ack of an error that is not final cannot make a dead letter.
  */
-CREATE OR REPLACE FUNCTION queen._error_entry(j queen._held_job, p_name text, p_error text, p_may_retry boolean, p_retry_limit integer)
+CREATE OR REPLACE FUNCTION queen._error_entry(
+    r_job queen._held_job, p_name text, p_error text, p_may_retry boolean, p_retry_limit integer
+)
 RETURNS queen.job_journal
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r queen.job_journal := (SELECT e FROM queen._entry(j.journal_id, j.journal_offset, 'step', p_name, 0) e);
+    r_entry queen.job_journal := (SELECT e FROM queen._entry(r_job.journal_id, r_job.journal_offset, 'step', p_name, 0) e);
 BEGIN
     PERFORM queen._check_entry_name(p_name);
     IF p_retry_limit < 0 THEN
         PERFORM queen._raise('QN400', 'retryLimit must not be negative', 'retryLimit');
     END IF;
-    r.errors := coalesce(r.errors, 0) + (r.failed_lease_id IS DISTINCT FROM j.lease_id COLLATE "C")::integer;
-    r.failed_lease_id := j.lease_id;
-    r.created_at := NULL;
-    r.name := p_name;
-    r.error := queen._clip_error(p_error, 1000);
-    r.encrypted := j.encrypted AND strpos(r.error, '[encrypted:') > 0;
-    r.state := CASE WHEN p_may_retry AND coalesce(r.errors <= p_retry_limit,
-        queen._has_retries(queen._held_queue(j), greatest(r.errors - 1, queen._own_failures(j)))) THEN 'retrying' ELSE 'failed' END;
-    RETURN r;
+    r_entry.errors := coalesce(r_entry.errors, 0) + (r_entry.failed_lease_id IS DISTINCT FROM r_job.lease_id COLLATE "C")::integer;
+    r_entry.failed_lease_id := r_job.lease_id;
+    r_entry.created_at := NULL;
+    r_entry.name := p_name;
+    r_entry.error := queen._clip_error(p_error, 1000);
+    r_entry.encrypted := r_job.encrypted AND strpos(r_entry.error, '[encrypted:') > 0;
+    r_entry.state := CASE WHEN p_may_retry AND coalesce(r_entry.errors <= p_retry_limit,
+        queen._has_retries(queen._held_queue(r_job), greatest(r_entry.errors - 1, queen._own_failures(r_job))))
+            THEN 'retrying' ELSE 'failed' END;
+    RETURN r_entry;
 END $$;
 
 -- Reports whether an error outside a step would make a dead letter of a leased job.
-CREATE OR REPLACE FUNCTION queen._is_last_attempt(j queen._held_job) RETURNS boolean
+CREATE OR REPLACE FUNCTION queen._is_last_attempt(r_job queen._held_job) RETURNS boolean
 LANGUAGE sql VOLATILE AS $$
-    SELECT NOT queen._has_retries(queen._held_queue(j), queen._own_failures(j))
+    SELECT NOT queen._has_retries(queen._held_queue(r_job), queen._own_failures(r_job))
 $$;

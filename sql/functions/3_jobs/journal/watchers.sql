@@ -47,13 +47,13 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._follow_fired(p_hashes bigint[], p_partition_ids uuid[], p_offsets bigint[]) RETURNS void
 LANGUAGE plpgsql VOLATILE STRICT AS $$
 BEGIN
-    PERFORM queen._move_signals(ROW(queen._timer_place(), f.hash), 0, queen._journal_of(f.id, f.at), 0)
-    FROM unnest(p_hashes, p_partition_ids, p_offsets) f (hash, id, at)
-    WHERE (SELECT true FROM queen.job_journal e WHERE e.partition_id = queen._timer_place() AND e."offset" = f.hash LIMIT 1);
+    PERFORM queen._move_signals(ROW(queen._timer_place(), fired.hash), 0, queen._journal_of(fired.id, fired.at), 0)
+    FROM unnest(p_hashes, p_partition_ids, p_offsets) fired (hash, id, at)
+    WHERE (SELECT true FROM queen.job_journal e WHERE e.partition_id = queen._timer_place() AND e."offset" = fired.hash LIMIT 1);
     INSERT INTO queen.job_checks (partition_id, "offset", name, item, watched_id, watched_offset)
-    SELECT w.partition_id, w."offset", w.name, w.item, f.id, f.at
-    FROM unnest(p_hashes, p_partition_ids, p_offsets) f (hash, id, at)
-    CROSS JOIN LATERAL queen._watchers(queen._timer_place(), f.hash, f.hash) w;
+    SELECT watch.partition_id, watch."offset", watch.name, watch.item, fired.id, fired.at
+    FROM unnest(p_hashes, p_partition_ids, p_offsets) fired (hash, id, at)
+    CROSS JOIN LATERAL queen._watchers(queen._timer_place(), fired.hash, fired.hash) watch;
 END $$;
 
 -- Tells the watchers of a timer that it has ended. Its signals go to its dead letter, or are deleted if that is NULL.
@@ -84,28 +84,34 @@ DECLARE
 BEGIN
     -- The hook of a job that is redriven only to be canceled must see its failures.
     PERFORM queen._forget_failures(ARRAY(
-        SELECT u.id FROM unnest(p_ids, p_partition_ids, p_offsets) u (id, partition_id, at)
-        CROSS JOIN LATERAL (SELECT x.partition_id, x.consumer_group FROM queen.log_dlq x WHERE x.id = u.id OFFSET 0) d
-        WHERE queen._continues_job(d.partition_id, d.consumer_group) AND (
-            SELECT true FROM queen.log_cancellations x WHERE x.partition_id = u.partition_id AND x."offset" = u.at LIMIT 1) IS NULL));
+        SELECT redrive.id FROM unnest(p_ids, p_partition_ids, p_offsets) redrive (id, partition_id, at)
+        CROSS JOIN LATERAL (SELECT x.partition_id, x.consumer_group FROM queen.log_dlq x WHERE x.id = redrive.id OFFSET 0) letter
+        WHERE queen._continues_job(letter.partition_id, letter.consumer_group) AND (
+            SELECT true FROM queen.log_cancellations x
+            WHERE x.partition_id = redrive.partition_id AND x."offset" = redrive.at LIMIT 1) IS NULL));
     INSERT INTO queen.job_checks (partition_id, "offset", name, item, redriven, watched_id, watched_offset)
-    SELECT k.*, u.partition_id, u.at FROM unnest(p_ids, p_partition_ids, p_offsets) u (id, partition_id, at)
+    SELECT request.*, redrive.partition_id, redrive.at FROM unnest(p_ids, p_partition_ids, p_offsets) redrive (id, partition_id, at)
     CROSS JOIN LATERAL (
         SELECT x.partition_id, x."offset" FROM queen.log_dlq x
-        WHERE x.id = u.id AND queen._continues_job(x.partition_id, x.consumer_group) OFFSET 0) d
+        WHERE x.id = redrive.id AND queen._continues_job(x.partition_id, x.consumer_group) OFFSET 0) letter
     CROSS JOIN LATERAL (
         SELECT DISTINCT x.partition_id, x."offset", x.name, x.item, x.item > 0 FROM queen.job_checks x
-        WHERE x.watched_id = d.partition_id AND x.watched_offset = d."offset" AND (x.item > 0 OR x.name = 'on_cancel') IS TRUE
+        WHERE x.watched_id = letter.partition_id AND x.watched_offset = letter."offset"
+          AND (x.item > 0 OR x.name = 'on_cancel') IS TRUE
         UNION ALL
-        SELECT j.partition_id, j."offset", '', 0, false FROM queen._journal_of(d.partition_id, d."offset") j
-        WHERE (SELECT true FROM queen.job_spawns s WHERE s.partition_id = j.partition_id AND s."offset" = j."offset" LIMIT 1)) k;
-    PERFORM queen._move_signals(ROW(d.partition_id, -1), hashtext(u.id::text COLLATE "C"), ROW(u.partition_id, u.at), 0)
-    FROM unnest(p_ids, p_partition_ids, p_offsets) u (id, partition_id, at)
-    CROSS JOIN LATERAL (SELECT x.partition_id FROM queen.log_dlq x WHERE x.id = u.id AND (x."offset" < 0) IS TRUE OFFSET 0) d;
+        SELECT journal.partition_id, journal."offset", '', 0, false
+        FROM queen._journal_of(letter.partition_id, letter."offset") journal
+        WHERE (SELECT true FROM queen.job_spawns s WHERE s.partition_id = journal.partition_id
+            AND s."offset" = journal."offset" LIMIT 1)) request;
+    PERFORM queen._move_signals(ROW(letter.partition_id, -1), hashtext(redrive.id::text COLLATE "C"),
+        ROW(redrive.partition_id, redrive.at), 0)
+    FROM unnest(p_ids, p_partition_ids, p_offsets) redrive (id, partition_id, at)
+    CROSS JOIN LATERAL (
+        SELECT x.partition_id FROM queen.log_dlq x WHERE x.id = redrive.id AND (x."offset" < 0) IS TRUE OFFSET 0) letter;
     SELECT bool_or(origins.has_journals), bool_or(origins.has_emitted) INTO v_has_journals, v_has_emitted
-    FROM unnest(p_ids) u (id)
-    CROSS JOIN LATERAL (SELECT y.queue_id FROM queen.log_dlq y WHERE y.id = u.id OFFSET 0) d
-    CROSS JOIN LATERAL (SELECT y.has_journals, y.has_emitted FROM queen.queues y WHERE y.id = d.queue_id OFFSET 0) origins;
+    FROM unnest(p_ids) redrive (id)
+    CROSS JOIN LATERAL (SELECT y.queue_id FROM queen.log_dlq y WHERE y.id = redrive.id OFFSET 0) letter
+    CROSS JOIN LATERAL (SELECT y.has_journals, y.has_emitted FROM queen.queues y WHERE y.id = letter.queue_id OFFSET 0) origins;
     UPDATE queen.queues q SET has_journals = q.has_journals OR v_has_journals, has_emitted = q.has_emitted OR v_has_emitted
     WHERE q.id = (
         SELECT x.id FROM queen.queues x
@@ -123,7 +129,7 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._forget_journals(p_ids uuid[], p_from bigint[], p_below bigint[], p_max integer) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r record;
+    r_deleted record;
     r_parent queen._journal_key;
 BEGIN
     WITH span AS MATERIALIZED (
@@ -148,23 +154,24 @@ BEGIN
                 WHERE x.watched_id = u.id AND x.watched_offset >= u.first AND x.watched_offset < u.below AND isfinite(x.due_at)
                 FOR UPDATE SKIP LOCKED) l
             LIMIT p_max) AS watchers
-    INTO r FROM entries e;
-    IF r.parents IS NULL AND r.waits IS NULL AND r.watchers = '{}' THEN
-        RETURN r.entries;
+    INTO r_deleted FROM entries e;
+    IF r_deleted.parents IS NULL AND r_deleted.waits IS NULL AND r_deleted.watchers = '{}' THEN
+        RETURN r_deleted.entries;
     END IF;
     BEGIN
-        PERFORM queen._record_caught(w.partition_id, w."offset", r.waits[w.ordinality]) FROM unnest(r.waiters) WITH ORDINALITY w;
-        INSERT INTO queen.job_checks (partition_id, "offset") SELECT p.partition_id, p."offset" FROM unnest(r.parents) p;
+        PERFORM queen._record_caught(w.partition_id, w."offset", r_deleted.waits[w.ordinality])
+        FROM unnest(r_deleted.waiters) WITH ORDINALITY w;
+        INSERT INTO queen.job_checks (partition_id, "offset") SELECT p.partition_id, p."offset" FROM unnest(r_deleted.parents) p;
         UPDATE queen.job_checks k SET due_at = now(), since = now(), watched_id = NULL, watched_offset = NULL
-        WHERE k.ctid = ANY (r.watchers);
-        RETURN r.entries + cardinality(r.watchers);
+        WHERE k.ctid = ANY (r_deleted.watchers);
+        RETURN r_deleted.entries + cardinality(r_deleted.watchers);
     EXCEPTION WHEN disk_full THEN
         -- Deleting must not need a new page; see full_disk.sql. The watchers are due within an hour anyway.
-        FOREACH r_parent IN ARRAY coalesce(r.parents, '{}') LOOP
+        FOREACH r_parent IN ARRAY coalesce(r_deleted.parents, '{}') LOOP
             LOOP
                 EXIT WHEN queen._forget_children(r_parent.partition_id, r_parent."offset");
             END LOOP;
         END LOOP;
-        RETURN r.entries;
+        RETURN r_deleted.entries;
     END;
 END $$;

@@ -1,28 +1,30 @@
 -- Returns the timer that delivers the message of a schedule for one time. p_sequence makes its key unique, so that it
 -- replaces no other timer and waits for no lock.
-CREATE OR REPLACE FUNCTION queen._schedule_timer(r queen.schedules, p_at timestamptz, p_sequence bigint)
+CREATE OR REPLACE FUNCTION queen._schedule_timer(r_schedule queen.schedules, p_at timestamptz, p_sequence bigint)
 RETURNS queen.log_timers
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_time text := replace(queen._utc(p_at), '.000000', '');
     r_timer queen.log_timers;
 BEGIN
-    r_timer.tenant_id := r.tenant_id;
-    r_timer.queue := r.queue;
-    r_timer.timer_key := 'regent-schedule/' || left(r.name, 200) || '/' || p_sequence::text;
-    r_timer.partition := r.partition;
+    r_timer.tenant_id := r_schedule.tenant_id;
+    r_timer.queue := r_schedule.queue;
+    r_timer.timer_key := 'regent-schedule/' || left(r_schedule.name, 200) || '/' || p_sequence::text;
+    r_timer.partition := r_schedule.partition;
     r_timer.message_id := queen._id_base(p_at, p_sequence);
-    r_timer.transaction_id := r.name || '@' || v_time;
-    r_timer.payload := r.payload;
-    IF (r.headers ->> 'regent-expires-ms') COLLATE "C" ~ '^[0-9]{1,13}$' THEN
-        r_timer.expires_at := date_trunc('milliseconds', p_at) + (r.headers ->> 'regent-expires-ms')::bigint * interval '1 ms';
-        r.headers := r.headers - 'regent-expires-ms' || jsonb_build_object('regent-expires-at', queen._utc_ms(r_timer.expires_at));
+    r_timer.transaction_id := r_schedule.name || '@' || v_time;
+    r_timer.payload := r_schedule.payload;
+    IF (r_schedule.headers ->> 'regent-expires-ms') COLLATE "C" ~ '^[0-9]{1,13}$' THEN
+        r_timer.expires_at :=
+            date_trunc('milliseconds', p_at) + (r_schedule.headers ->> 'regent-expires-ms')::bigint * interval '1 ms';
+        r_schedule.headers := r_schedule.headers - 'regent-expires-ms'
+            || jsonb_build_object('regent-expires-at', queen._utc_ms(r_timer.expires_at));
     END IF;
-    r_timer.headers := (coalesce(r.headers, '{}')
-        || jsonb_build_object('regent-schedule', r.name, 'regent-scheduled-at', v_time))::text;
-    r_timer.from_definition := r.definition IS NOT NULL;
-    r_timer.encrypted := r.encrypted;
-    r_timer.producer_sub := r.producer_sub;
+    r_timer.headers := (coalesce(r_schedule.headers, '{}')
+        || jsonb_build_object('regent-schedule', r_schedule.name, 'regent-scheduled-at', v_time))::text;
+    r_timer.from_definition := r_schedule.definition IS NOT NULL;
+    r_timer.encrypted := r_schedule.encrypted;
+    r_timer.producer_sub := r_schedule.producer_sub;
     r_timer.deliver_at := p_at;
     RETURN r_timer;
 END $$;
@@ -36,7 +38,7 @@ END $$;
  * Raises:    22023 if PostgreSQL no longer knows the time zone.
  */
 CREATE OR REPLACE FUNCTION queen._due_times(
-    r queen.schedule_rule,
+    r_rule queen.schedule_rule,
     p_oldest timestamptz,
     p_catch_up text,
     p_now timestamptz,
@@ -47,7 +49,7 @@ LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_count integer;
 BEGIN
-    next_at := queen._next_time(r, p_oldest);
+    next_at := queen._next_time(r_rule, p_oldest);
     IF next_at > p_now THEN
         times := CASE WHEN p_catch_up = 'none' AND p_now - p_oldest > interval '1 minute' THEN '{}'
                       ELSE ARRAY[p_oldest] END;
@@ -55,8 +57,8 @@ BEGIN
     END IF;
     v_count := CASE WHEN p_catch_up = 'all' OR p_now - p_oldest <= interval '5 seconds' THEN 1000
                     WHEN p_catch_up = 'latest' THEN 1 ELSE 0 END;
-    times := queen._last_times(r, p_oldest - interval '1 second', v_count, p_now);
-    next_at := queen._next_time(r, p_now);
+    times := queen._last_times(r_rule, p_oldest - interval '1 second', v_count, p_now);
+    next_at := queen._next_time(r_rule, p_now);
 END $$;
 
 /*
@@ -77,7 +79,7 @@ DECLARE
     v_ids tid[];
     v_advanced queen.schedules[];
     v_timers queen.log_timers[];
-    r queen.schedules;
+    r_schedule queen.schedules;
     r_timer queen.log_timers;
     v_id tid;
     r_locked record := queen._lock_due_schedules(p_tenant_id, p_limit, p_now);
@@ -89,47 +91,47 @@ BEGIN
     -- A loop, because each schedule has its own times and can fail alone. Its subtransactions write nothing
     -- but unique keys, so most need no transaction id.
     FOREACH v_id IN ARRAY r_locked.schedules LOOP
-        SELECT * INTO r FROM queen.schedules s WHERE s.ctid = v_id;
+        SELECT * INTO r_schedule FROM queen.schedules s WHERE s.ctid = v_id;
         BEGIN
-            r_due := queen._due_times(r.rule, r.next_at, r.catch_up, p_now);
-            r.last_error := NULL;
+            r_due := queen._due_times(r_schedule.rule, r_schedule.next_at, r_schedule.catch_up, p_now);
+            r_schedule.last_error := NULL;
         EXCEPTION WHEN data_exception THEN
-            r.last_error := sqlerrm;
+            r_schedule.last_error := sqlerrm;
         END;
-        IF r.last_error IS NULL THEN
-            v_key := CASE WHEN r_due.times <> '{}' THEN r.headers ->> 'regent-unique-key' END;
+        IF r_schedule.last_error IS NULL THEN
+            v_key := CASE WHEN r_due.times <> '{}' THEN r_schedule.headers ->> 'regent-unique-key' END;
             IF NOT queen._is_bad_key(v_key) THEN
                 v_at := r_due.times[cardinality(r_due.times)];
-                v_free := CASE WHEN concat(r.queue, E'\x1f', v_key) = ANY (v_taken) THEN false
-                    ELSE queen._take_schedule_key(queen._schedule_timer(r, v_at, 0), v_key) END;
+                v_free := CASE WHEN concat(r_schedule.queue, E'\x1f', v_key) = ANY (v_taken) THEN false
+                    ELSE queen._take_schedule_key(queen._schedule_timer(r_schedule, v_at, 0), v_key) END;
                 IF v_free IS NULL THEN
                     UPDATE queen.schedules s SET fire_at = p_now + interval '1 second' WHERE s.ctid = v_id;
                     CONTINUE;
                 END IF;
-                v_taken := array_append(v_taken, concat(r.queue, E'\x1f', v_key));
+                v_taken := array_append(v_taken, concat(r_schedule.queue, E'\x1f', v_key));
                 r_due.times := CASE WHEN v_free THEN ARRAY[v_at] ELSE '{}' END;
             END IF;
-            IF r_due.times[1] IS DISTINCT FROM r.next_at THEN
-                r.last_missed_at := p_now;
+            IF r_due.times[1] IS DISTINCT FROM r_schedule.next_at THEN
+                r_schedule.last_missed_at := p_now;
             END IF;
-            r.next_at := r_due.next_at;
+            r_schedule.next_at := r_due.next_at;
             FOREACH v_at IN ARRAY r_due.times
             LOOP
                 -- Only this policy can leave times to the next step, where they might otherwise count as missed.
-                IF r.catch_up = 'all' AND least(v_rows_left, v_bytes_left) <= 0 THEN
-                    r.next_at := v_at;
+                IF r_schedule.catch_up = 'all' AND least(v_rows_left, v_bytes_left) <= 0 THEN
+                    r_schedule.next_at := v_at;
                     EXIT;
                 END IF;
-                r_timer := queen._schedule_timer(r, v_at, nextval('queen.log_timers_id_seq'));
+                r_timer := queen._schedule_timer(r_schedule, v_at, nextval('queen.log_timers_id_seq'));
                 v_timers := array_append(v_timers, r_timer);
                 v_rows_left := v_rows_left - 1;
-                v_bytes_left := v_bytes_left - octet_length(r.payload) - octet_length(r_timer.headers);
-                r.last_fired_at := v_at;
+                v_bytes_left := v_bytes_left - octet_length(r_schedule.payload) - octet_length(r_timer.headers);
+                r_schedule.last_fired_at := v_at;
             END LOOP;
         END IF;
-        r.payload := NULL;
+        r_schedule.payload := NULL;
         v_ids := array_append(v_ids, v_id);
-        v_advanced := array_append(v_advanced, r);
+        v_advanced := array_append(v_advanced, r_schedule);
         EXIT WHEN least(v_rows_left, v_bytes_left) <= 0;
     END LOOP;
     -- The definitions were validated when they were set.

@@ -16,23 +16,24 @@ DECLARE
     v_key text;
     v_is_held boolean;
     v_predecessor text;
-    r queen.schedules;
+    r_schedule queen.schedules;
     r_out queen.timer_result_row;
 BEGIN
     PERFORM queen._check_schedule_name(p_queue, p_name);
-    SELECT * INTO r FROM queen.schedules s WHERE s.tenant_id = v_tenant AND s.queue = p_queue AND s.name = p_name;
+    SELECT * INTO r_schedule FROM queen.schedules s WHERE s.tenant_id = v_tenant AND s.queue = p_queue AND s.name = p_name;
     IF NOT FOUND THEN
         PERFORM queen._raise('QN404', 'schedule not found');
     END IF;
-    v_key := queen._unique_key(r.headers::text);
+    v_key := queen._unique_key(r_schedule.headers::text);
     IF v_key IS NOT NULL THEN
         SELECT k.* INTO v_is_held, v_predecessor
-        FROM queen._reserve_schedule_key(queen._schedule_timer(r, clock_timestamp(), v_sequence), v_key) k;
+        FROM queen._reserve_schedule_key(queen._schedule_timer(r_schedule, clock_timestamp(), v_sequence), v_key) k;
         PERFORM queen._raise('QN409', 'the schedule is unique, and its previous job is unfinished') WHERE v_is_held;
     END IF;
-    r_out := queen._store_timer(queen._schedule_timer(r, clock_timestamp(), v_sequence), v_sequence);
-    PERFORM queen._assign_keys(v_tenant, r.queue, ARRAY[v_key],
-        ARRAY[queen.reference_v1(r.queue, r.partition, r_out.transaction_id, p_deliver_at => r_out.deliver_at)], ARRAY[v_predecessor])
+    r_out := queen._store_timer(queen._schedule_timer(r_schedule, clock_timestamp(), v_sequence), v_sequence);
+    PERFORM queen._assign_keys(v_tenant, r_schedule.queue, ARRAY[v_key],
+        ARRAY[queen.reference_v1(r_schedule.queue, r_schedule.partition, r_out.transaction_id, p_deliver_at => r_out.deliver_at)],
+        ARRAY[v_predecessor])
     WHERE v_key IS NOT NULL;
     v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN NEXT r_out;

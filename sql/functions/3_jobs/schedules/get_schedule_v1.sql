@@ -9,12 +9,12 @@ SET search_path = queen, pg_catalog, pg_temp
 AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
-    r queen.schedules;
+    r_schedule queen.schedules;
 BEGIN
     PERFORM queen._check_schedule_name(p_queue, p_name);
-    SELECT * INTO r FROM queen.schedules s WHERE s.tenant_id = v_tenant AND s.queue = p_queue AND s.name = p_name;
+    SELECT * INTO r_schedule FROM queen.schedules s WHERE s.tenant_id = v_tenant AND s.queue = p_queue AND s.name = p_name;
     IF FOUND THEN
-        RETURN NEXT queen._schedule_row(r);
+        RETURN NEXT queen._schedule_row(r_schedule);
     END IF;
 END $$;
 COMMENT ON FUNCTION queen.get_schedule_v1(text, text, uuid) IS

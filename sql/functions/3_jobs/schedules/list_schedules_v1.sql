@@ -17,11 +17,11 @@ DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     r_after record := queen._parse_page('schedule', '{schedule}', p_limit, p_after);
     v_count integer := 0;
-    r queen.schedules;
+    r_schedule queen.schedules;
     r_out queen.schedule_row;
 BEGIN
     -- Each row is returned once the next has been read, which shows whether it ends a page.
-    FOR r IN
+    FOR r_schedule IN
         SELECT * FROM queen.schedules s
         WHERE s.tenant_id = v_tenant AND (p_queue IS NULL OR s.queue = p_queue)
           AND (s.queue, s.name) > (coalesce(r_after.name, ''), coalesce(r_after.subname, ''))
@@ -34,8 +34,8 @@ BEGIN
         ELSIF v_count > 0 THEN
             RETURN NEXT r_out;
         END IF;
-        r.payload := NULL;
-        r_out := queen._schedule_row(r);
+        r_schedule.payload := NULL;
+        r_out := queen._schedule_row(r_schedule);
         v_count := v_count + 1;
     END LOOP;
     IF v_count > 0 THEN

@@ -27,39 +27,39 @@ SET search_path = queen, pg_catalog, pg_temp
 AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();
-    r queen.schedules;
+    r_schedule queen.schedules;
     r_declared queen.schedules;
     r_out queen.schedule_row;
 BEGIN
-    r.tenant_id := queen._tenant(p_tenant_id);
-    r.encrypted := p_sealed IS TRUE;
-    IF r.encrypted <> queen._is_encrypted(r.tenant_id, p_queue) THEN
+    r_schedule.tenant_id := queen._tenant(p_tenant_id);
+    r_schedule.encrypted := p_sealed IS TRUE;
+    IF r_schedule.encrypted <> queen._is_encrypted(r_schedule.tenant_id, p_queue) THEN
         PERFORM queen._raise('QN409', 'the encryption of the payload does not match the queue', 'p_sealed[0]');
     END IF;
-    r.queue := p_queue;
-    r.name := p_name;
-    r.cron := p_cron;
-    r.payload := p_payload::text;
-    r.timezone := p_timezone;
-    r.partition := p_partition;
-    r.headers := p_headers;
-    r.catch_up := p_catch_up;
-    r.producer_sub := p_producer_sub;
+    r_schedule.queue := p_queue;
+    r_schedule.name := p_name;
+    r_schedule.cron := p_cron;
+    r_schedule.payload := p_payload::text;
+    r_schedule.timezone := p_timezone;
+    r_schedule.partition := p_partition;
+    r_schedule.headers := p_headers;
+    r_schedule.catch_up := p_catch_up;
+    r_schedule.producer_sub := p_producer_sub;
     SELECT * INTO r_declared FROM queen.schedules s
-    WHERE s.tenant_id = r.tenant_id AND s.queue = r.queue AND s.name = r.name AND s.definition IS NOT NULL
+    WHERE s.tenant_id = r_schedule.tenant_id AND s.queue = r_schedule.queue AND s.name = r_schedule.name AND s.definition IS NOT NULL
     FOR UPDATE;
     IF FOUND THEN
-        r := queen._keep_declared(r, r_declared, p_null_payload OR json_typeof(p_payload) = 'null');
-        IF r.payload <> r_declared.payload THEN
-            r := queen._with_stored_call(r, p_is_own => p_apply_definition IS FALSE);
+        r_schedule := queen._keep_declared(r_schedule, r_declared, p_null_payload OR json_typeof(p_payload) = 'null');
+        IF r_schedule.payload <> r_declared.payload THEN
+            r_schedule := queen._with_stored_call(r_schedule, p_is_own => p_apply_definition IS FALSE);
         END IF;
     ELSIF p_apply_definition IS NOT FALSE THEN
-        r := queen._with_task_rules(queen._with_stored_call(r, p_is_own => false), p_payload_key);
+        r_schedule := queen._with_task_rules(queen._with_stored_call(r_schedule, p_is_own => false), p_payload_key);
     ELSE
-        r := queen._with_stored_call(r, p_is_own => true);
+        r_schedule := queen._with_stored_call(r_schedule, p_is_own => true);
     END IF;
-    PERFORM queen._check_unambiguous(r.tenant_id, r.queue, r.name, r.cron, r.timezone);
-    r_out := queen._store_schedule(r, p_paused);
+    PERFORM queen._check_unambiguous(r_schedule.tenant_id, r_schedule.queue, r_schedule.name, r_schedule.cron, r_schedule.timezone);
+    r_out := queen._store_schedule(r_schedule, p_paused);
     RETURN NEXT r_out;
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;

@@ -9,16 +9,16 @@ $$;
  * the month. In days, bit 32 + n is n days before the last. In weekdays, bit 7 * n + d is the nth occurrence of the day
  * of week d, and n = 6 means the last.
  */
-CREATE OR REPLACE FUNCTION queen._matches_day(r queen.schedule_rule, p_at timestamp) RETURNS boolean
+CREATE OR REPLACE FUNCTION queen._matches_day(r_rule queen.schedule_rule, p_at timestamp) RETURNS boolean
 LANGUAGE plpgsql IMMUTABLE AS $$
 DECLARE
     v_day integer := date_part('day', p_at);
     v_weekday integer := date_part('dow', p_at);
     v_days_left integer := date_part('day', date_trunc('month', p_at) + interval '1 month - 1 day')::integer - v_day;
 BEGIN
-    RETURN ((r.days >> v_day) | (r.days >> (32 + v_days_left))
-        | (r.weekdays >> v_weekday) | (r.weekdays >> (7 * ((v_day + 6) / 7) + v_weekday))
-        | CASE WHEN v_days_left < 7 THEN r.weekdays >> (7 * 6 + v_weekday) ELSE 0 END) & 1 = 1;
+    RETURN ((r_rule.days >> v_day) | (r_rule.days >> (32 + v_days_left))
+        | (r_rule.weekdays >> v_weekday) | (r_rule.weekdays >> (7 * ((v_day + 6) / 7) + v_weekday))
+        | CASE WHEN v_days_left < 7 THEN r_rule.weekdays >> (7 * 6 + v_weekday) ELSE 0 END) & 1 = 1;
 END $$;
 
 /*
@@ -26,7 +26,7 @@ END $$;
  *
  * Bounds:    41 years, because the fifth Sunday of a February can be 40 years away.
  */
-CREATE OR REPLACE FUNCTION queen._next_clock_time(r queen.schedule_rule, p_from timestamp) RETURNS timestamp
+CREATE OR REPLACE FUNCTION queen._next_clock_time(r_rule queen.schedule_rule, p_from timestamp) RETURNS timestamp
 LANGUAGE plpgsql IMMUTABLE AS $$
 DECLARE
     v_at timestamp := p_from;
@@ -35,22 +35,23 @@ BEGIN
     -- Each pass advances the largest field that does not match, to its next value or else to the end of its range.
     WHILE v_at < v_end
     LOOP
-        IF (r.months >> date_part('month', v_at)::integer) & 1 = 0 THEN
+        IF (r_rule.months >> date_part('month', v_at)::integer) & 1 = 0 THEN
             v_at := date_trunc('month', v_at) + interval '1 month';
-        ELSIF NOT queen._matches_day(r, v_at) THEN
+        ELSIF NOT queen._matches_day(r_rule, v_at) THEN
             -- Only plain days of the month have a next value that their bits tell.
-            v_at := CASE WHEN r.weekdays <> 0 OR r.days >> 32 <> 0 THEN date_trunc('day', v_at) + interval '1 day'
+            v_at := CASE WHEN r_rule.weekdays <> 0 OR r_rule.days >> 32 <> 0 THEN date_trunc('day', v_at) + interval '1 day'
                 ELSE least(date_trunc('month', v_at) + interval '1 month',
-                    date_trunc('month', v_at) + (queen._next_bit(r.days, date_part('day', v_at)::integer) - 1) * interval '1 day') END;
-        ELSIF (r.hours >> date_part('hour', v_at)::integer) & 1 = 0 THEN
+                    date_trunc('month', v_at)
+                        + (queen._next_bit(r_rule.days, date_part('day', v_at)::integer) - 1) * interval '1 day') END;
+        ELSIF (r_rule.hours >> date_part('hour', v_at)::integer) & 1 = 0 THEN
             v_at := date_trunc('day', v_at)
-                + coalesce(queen._next_bit(r.hours, date_part('hour', v_at)::integer), 24) * interval '1 hour';
-        ELSIF (r.minutes >> date_part('minute', v_at)::integer) & 1 = 0 THEN
+                + coalesce(queen._next_bit(r_rule.hours, date_part('hour', v_at)::integer), 24) * interval '1 hour';
+        ELSIF (r_rule.minutes >> date_part('minute', v_at)::integer) & 1 = 0 THEN
             v_at := date_trunc('hour', v_at)
-                + coalesce(queen._next_bit(r.minutes, date_part('minute', v_at)::integer), 60) * interval '1 minute';
-        ELSIF (r.seconds >> date_part('second', v_at)::integer) & 1 = 0 THEN
+                + coalesce(queen._next_bit(r_rule.minutes, date_part('minute', v_at)::integer), 60) * interval '1 minute';
+        ELSIF (r_rule.seconds >> date_part('second', v_at)::integer) & 1 = 0 THEN
             v_at := date_trunc('minute', v_at)
-                + coalesce(queen._next_bit(r.seconds, date_part('second', v_at)::integer), 60) * interval '1 second';
+                + coalesce(queen._next_bit(r_rule.seconds, date_part('second', v_at)::integer), 60) * interval '1 second';
         ELSE
             RETURN v_at;
         END IF;
@@ -60,7 +61,7 @@ END $$;
 
 -- Returns the first instant at or after p_from at which the clocks of the rule's zone show a matching time. A repeated
 -- time matches twice, and a skipped one not at all.
-CREATE OR REPLACE FUNCTION queen._next_matching_instant(r queen.schedule_rule, p_from timestamptz) RETURNS timestamptz
+CREATE OR REPLACE FUNCTION queen._next_matching_instant(r_rule queen.schedule_rule, p_from timestamptz) RETURNS timestamptz
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_offset interval;
@@ -70,11 +71,11 @@ BEGIN
     LOOP
         -- The candidate assumes that the offset stays the same. That is checked for at most a day at a time, in which
         -- the clocks change at most once.
-        v_offset := queen._utc_offset(p_from, r.timezone);
-        v_at := (queen._next_clock_time(r, p_from AT TIME ZONE r.timezone) - v_offset) AT TIME ZONE 'UTC';
+        v_offset := queen._utc_offset(p_from, r_rule.timezone);
+        v_at := (queen._next_clock_time(r_rule, p_from AT TIME ZONE r_rule.timezone) - v_offset) AT TIME ZONE 'UTC';
         v_checked := least(v_at, p_from + interval '24 hours');
-        IF queen._utc_offset(v_checked, r.timezone) <> v_offset THEN
-            p_from := queen._clock_change(p_from, v_checked, r.timezone);
+        IF queen._utc_offset(v_checked, r_rule.timezone) <> v_offset THEN
+            p_from := queen._clock_change(p_from, v_checked, r_rule.timezone);
         ELSIF v_checked < v_at THEN
             p_from := greatest(v_checked, v_at - interval '48 hours');
         ELSE
@@ -89,7 +90,7 @@ END $$;
  *
  * Raises:    22023 if PostgreSQL no longer knows the zone.
  */
-CREATE OR REPLACE FUNCTION queen._next_time(r queen.schedule_rule, p_after timestamptz) RETURNS timestamptz
+CREATE OR REPLACE FUNCTION queen._next_time(r_rule queen.schedule_rule, p_after timestamptz) RETURNS timestamptz
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_every_hour CONSTANT bigint := (1 << 24) - 1;
@@ -97,17 +98,17 @@ DECLARE
     v_clock timestamp;
     v_at timestamptz;
 BEGIN
-    IF r.every_seconds IS NOT NULL THEN
-        RETURN r.starts_at + (floor(date_part('epoch', v_after - r.starts_at) / r.every_seconds) + 1)
-            * r.every_seconds * interval '1 second';
-    ELSIF r.hours = v_every_hour THEN
-        RETURN queen._next_matching_instant(r, v_after + interval '1 second');
+    IF r_rule.every_seconds IS NOT NULL THEN
+        RETURN r_rule.starts_at + (floor(date_part('epoch', v_after - r_rule.starts_at) / r_rule.every_seconds) + 1)
+            * r_rule.every_seconds * interval '1 second';
+    ELSIF r_rule.hours = v_every_hour THEN
+        RETURN queen._next_matching_instant(r_rule, v_after + interval '1 second');
     END IF;
-    v_clock := v_after AT TIME ZONE r.timezone;
+    v_clock := v_after AT TIME ZONE r_rule.timezone;
     -- While the clocks repeat an hour, the next readings have already occurred.
     LOOP
-        v_clock := queen._next_clock_time(r, v_clock + interval '1 second');
-        v_at := queen._first_instant(v_clock, r.timezone);
+        v_clock := queen._next_clock_time(r_rule, v_clock + interval '1 second');
+        v_at := queen._first_instant(v_clock, r_rule.timezone);
         EXIT WHEN (v_at <= v_after) IS NOT TRUE;
     END LOOP;
     RETURN v_at;
@@ -115,7 +116,7 @@ END $$;
 
 -- Returns the first p_count times of a rule in (p_after, p_until].
 CREATE OR REPLACE FUNCTION queen._first_times(
-    r queen.schedule_rule,
+    r_rule queen.schedule_rule,
     p_after timestamptz,
     p_count integer,
     p_until timestamptz DEFAULT 'infinity'
@@ -126,7 +127,7 @@ DECLARE
 BEGIN
     FOR i IN 1 .. p_count
     LOOP
-        p_after := queen._next_time(r, p_after);
+        p_after := queen._next_time(r_rule, p_after);
         EXIT WHEN p_after > p_until;
         v_times[i] := p_after;
     END LOOP;
@@ -140,7 +141,7 @@ END $$;
  * Bounds:    grows with p_count and the logarithm of the period.
  */
 CREATE OR REPLACE FUNCTION queen._last_times(
-    r queen.schedule_rule,
+    r_rule queen.schedule_rule,
     p_after timestamptz,
     p_count integer,
     p_until timestamptz
@@ -155,7 +156,7 @@ BEGIN
     WHILE cardinality(v_times) < p_count AND p_until > p_after
     LOOP
         v_start := greatest(p_until - v_seconds * interval '1 second', p_after);
-        v_window := queen._first_times(r, v_start, p_count + 1, p_until);
+        v_window := queen._first_times(r_rule, v_start, p_count + 1, p_until);
         IF cardinality(v_window) > p_count THEN
             v_seconds := v_seconds / 2;
         ELSE

@@ -83,7 +83,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_text text;
     v_fields text[];
-    r queen.schedule_rule;
+    r_rule queen.schedule_rule;
 BEGIN
     IF coalesce(char_length(p_cron), 0) NOT BETWEEN 1 AND 1000 THEN
         PERFORM queen._raise('QN400', 'cron must have 1 to 1000 characters', 'cron');
@@ -91,48 +91,48 @@ BEGIN
     PERFORM queen._check_timezone(p_timezone);
     v_text := queen._normalize_cron(p_cron);
     IF split_part(v_text, ' ', 1) = '@every' THEN
-        r.every_seconds := queen._parse_every(substr(v_text, 8));
-        r.starts_at := date_trunc('second', p_now, 'UTC');
-        RETURN r;
+        r_rule.every_seconds := queen._parse_every(substr(v_text, 8));
+        r_rule.starts_at := date_trunc('second', p_now, 'UTC');
+        RETURN r_rule;
     END IF;
     v_fields := queen._cron_fields(p_cron);
-    r.timezone := lower(queen._zone_with_area(p_timezone) COLLATE "C");
-    r.seconds := queen._parse_cron_field(v_fields[1], 'second', 0, 59);
-    r.minutes := queen._parse_cron_field(v_fields[2], 'minute', 0, 59);
-    r.hours := queen._parse_cron_field(v_fields[3], 'hour', 0, 23);
-    r.days := queen._parse_cron_field(v_fields[4], 'day of month', 1, 31);
-    r.months := queen._parse_cron_field(v_fields[5], 'month', 1, 12,
+    r_rule.timezone := lower(queen._zone_with_area(p_timezone) COLLATE "C");
+    r_rule.seconds := queen._parse_cron_field(v_fields[1], 'second', 0, 59);
+    r_rule.minutes := queen._parse_cron_field(v_fields[2], 'minute', 0, 59);
+    r_rule.hours := queen._parse_cron_field(v_fields[3], 'hour', 0, 23);
+    r_rule.days := queen._parse_cron_field(v_fields[4], 'day of month', 1, 31);
+    r_rule.months := queen._parse_cron_field(v_fields[5], 'month', 1, 12,
         '{jan,feb,mar,apr,may,jun,jul,aug,sep,oct,nov,dec}');
-    r.weekdays := queen._parse_cron_field(v_fields[6], 'day of week', 0, 7, '{sun,mon,tue,wed,thu,fri,sat}');
+    r_rule.weekdays := queen._parse_cron_field(v_fields[6], 'day of week', 0, 7, '{sun,mon,tue,wed,thu,fri,sat}');
     -- A day matches if either field does, so a field without a restriction must leave the choice to the other.
     IF string_to_array(v_fields[6], ',') && '{*,*/1}' THEN
-        r.weekdays := 0;
+        r_rule.weekdays := 0;
     ELSIF string_to_array(v_fields[4], ',') && '{*,*/1}' THEN
-        r.days := 0;
+        r_rule.days := 0;
     END IF;
-    IF queen._next_clock_time(r, '2000-01-01') IS NULL THEN
+    IF queen._next_clock_time(r_rule, '2000-01-01') IS NULL THEN
         PERFORM queen._raise('QN400', 'cron never fires: none of its months has such a day', 'cron');
     END IF;
-    RETURN r;
+    RETURN r_rule;
 END $$;
 
 -- Returns a warning for each part of a valid expression and zone that their author has probably meant
--- differently. Each begins with the name of its field. r is the rule.
-CREATE OR REPLACE FUNCTION queen._time_warnings(p_cron text, p_timezone text, r queen.schedule_rule) RETURNS text[]
+-- differently. Each begins with the name of its field.
+CREATE OR REPLACE FUNCTION queen._time_warnings(p_cron text, p_timezone text, r_rule queen.schedule_rule) RETURNS text[]
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_fields text[];
 BEGIN
-    IF r.weekdays <> 0 THEN
+    IF r_rule.weekdays <> 0 THEN
         v_fields := queen._cron_fields(p_cron);
     END IF;
     RETURN array_remove(ARRAY[
-        CASE WHEN r.every_seconds IS NOT NULL AND p_cron COLLATE "C" ~ '[[:blank:]][0-9]+M[[:blank:]]*$' THEN
+        CASE WHEN r_rule.every_seconds IS NOT NULL AND p_cron COLLATE "C" ~ '[[:blank:]][0-9]+M[[:blank:]]*$' THEN
             'cron reads M after @every as minutes; write m for minutes, or use @monthly or five fields for months' END,
-        CASE WHEN r.every_seconds IS NULL AND lower(p_timezone COLLATE "C") IN ('est', 'mst') THEN format(
+        CASE WHEN r_rule.every_seconds IS NULL AND lower(p_timezone COLLATE "C") IN ('est', 'mst') THEN format(
             'timezone %s ignores daylight saving time; name a zone with an area, such as America/New_York or America/Phoenix',
             to_json(p_timezone)) END,
-        CASE WHEN r.days <> 0 AND (v_fields[4] LIKE '*%' OR v_fields[6] LIKE '*%') THEN format(
+        CASE WHEN r_rule.days <> 0 AND (v_fields[4] LIKE '*%' OR v_fields[6] LIKE '*%') THEN format(
             'cron fires on each day that matches either the day of month %s or the day of week %s, but crontab requires '
             'both if one begins with *; if you mean either, write a range such as 1-31/2', to_json(v_fields[4]), to_json(v_fields[6])) END,
         CASE WHEN strpos(p_cron, '?') > 0 AND v_fields[6] COLLATE "C" ~ '(^|[,-])[0-9]' THEN format(

@@ -15,20 +15,20 @@ AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_timeout text := queen._limit_lock_wait();
-    r queen.schedules;
+    r_schedule queen.schedules;
 BEGIN
     PERFORM queen._check_schedule_name(p_queue, p_name);
     IF p_paused IS NULL THEN
         PERFORM queen._raise('QN400', 'paused must not be null', 'paused');
     END IF;
-    SELECT * INTO r FROM queen.schedules s WHERE s.tenant_id = v_tenant AND s.queue = p_queue AND s.name = p_name
+    SELECT * INTO r_schedule FROM queen.schedules s WHERE s.tenant_id = v_tenant AND s.queue = p_queue AND s.name = p_name
     FOR UPDATE;
     IF NOT FOUND THEN
         PERFORM queen._raise('QN404', 'schedule not found');
     ELSIF NOT p_paused THEN
-        PERFORM queen._check_timezone(r.timezone);
+        PERFORM queen._check_timezone(r_schedule.timezone);
     END IF;
-    RETURN NEXT queen._update_schedule(r, r, p_paused);
+    RETURN NEXT queen._update_schedule(r_schedule, r_schedule, p_paused);
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
 COMMENT ON FUNCTION queen.pause_schedule_v1(text, text, boolean, uuid) IS

@@ -39,7 +39,8 @@ BEGIN
         RETURN QUERY SELECT f.tenant_id, f.queue FROM queen._first_timers(p_tenant_id) f WHERE f.fire_at <= p_now;
     ELSIF v_queues IS NOT NULL THEN
         RETURN QUERY
-        SELECT DISTINCT u.tenant_id, u.queue FROM unnest(v_tenants, v_queues) u (tenant_id, queue) WHERE u.tenant_id = coalesce(p_tenant_id, u.tenant_id);
+        SELECT DISTINCT u.tenant_id, u.queue FROM unnest(v_tenants, v_queues) u (tenant_id, queue)
+        WHERE u.tenant_id = coalesce(p_tenant_id, u.tenant_id);
     END IF;
 END $$;
 
@@ -61,21 +62,23 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._lock_due_timers(p_tenant_id uuid, p_limit integer, p_now timestamptz, OUT timers tid[], OUT more boolean)
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_queues text[] := ARRAY(SELECT d.queue FROM queen._due_timer_queues(p_tenant_id, p_now) d ORDER BY random());
+    v_queues text[] := ARRAY(SELECT due.queue FROM queen._due_timer_queues(p_tenant_id, p_now) due ORDER BY random());
     v_share integer := p_limit;
 BEGIN
     IF cardinality(v_queues) > 1 THEN
         PERFORM FROM unnest(v_queues) q (name) CROSS JOIN LATERAL (
             SELECT FROM queen.log_timers t WHERE t.tenant_id = p_tenant_id AND t.queue = q.name AND t.fire_at <= p_now
               AND t.fire_at <= 'infinity' -- implies the predicate of the index by queue
-            ORDER BY t.fire_at OFFSET 0) d
+            ORDER BY t.fire_at OFFSET 0) due
         OFFSET p_limit LIMIT 1;
         v_share := CASE WHEN FOUND THEN greatest(p_limit / cardinality(v_queues), 1) ELSE p_limit END;
     END IF;
-    SELECT array_agg(s.id) FILTER (WHERE s.fits), max(s.turn) = v_share OR NOT bool_and(s.fits) OR cardinality(v_queues) > p_limit
+    SELECT array_agg(locked.id) FILTER (WHERE locked.fits),
+        max(locked.turn) = v_share OR NOT bool_and(locked.fits) OR cardinality(v_queues) > p_limit
     INTO timers, more
     FROM (
-        SELECT d.id, d.turn, sum(d.bytes) OVER (ORDER BY d.turn, q.n ROWS UNBOUNDED PRECEDING) <= greatest(d.bytes, 8388608) AS fits
+        SELECT due.id, due.turn,
+            sum(due.bytes) OVER (ORDER BY due.turn, q.n ROWS UNBOUNDED PRECEDING) <= greatest(due.bytes, 8388608) AS fits
         FROM unnest(v_queues[:p_limit]) WITH ORDINALITY q (name, n)
         CROSS JOIN LATERAL (
             SELECT x.*, row_number() OVER () AS turn
@@ -87,6 +90,6 @@ BEGIN
                 LIMIT v_share
                 FOR UPDATE SKIP LOCKED
             ) x
-        ) d
-    ) s;
+        ) due
+    ) locked;
 END $$;

@@ -7,7 +7,7 @@
  * Locks:     the caller holds the timer rows. Then as _provision, and the partitions FOR KEY SHARE.
  */
 CREATE OR REPLACE FUNCTION queen._fail_timers(
-    r queen.timer_fire_row,
+    r_result queen.timer_fire_row,
     p_timers tid[],
     p_now timestamptz,
     p_max_attempts integer,
@@ -23,7 +23,7 @@ DECLARE
 BEGIN
     WITH failed AS (
         UPDATE queen.log_timers t
-        SET attempts = t.attempts + 1, last_error = r.error,
+        SET attempts = t.attempts + 1, last_error = r_result.error,
             fire_at = p_now + least(p_backoff_min_ms * 2 ^ least(t.attempts, 31), p_backoff_max_ms) * interval '1 ms'
         WHERE t.ctid = ANY (p_timers)
         RETURNING t.ctid AS id, t.attempts
@@ -36,19 +36,19 @@ BEGIN
         -- A loop, because the timers of a spread queue have several partitions.
         FOR r_target IN
             SELECT queen._spread_target(
-                       CASE WHEN queen._rejects_partition(q.numbered_partitions, r.partition) THEN 'Default'
-                           ELSE r.partition END,
+                       CASE WHEN queen._rejects_partition(q.numbered_partitions, r_result.partition) THEN 'Default'
+                           ELSE r_result.partition END,
                        t.transaction_id, q.spread_partitions, q.numbered_partitions, queen._message_key(t.headers),
-                       t.headers, CASE WHEN NOT q.ordered THEN r.queue END) AS name,
+                       t.headers, CASE WHEN NOT q.ordered THEN r_result.queue END) AS name,
                    array_agg(t.ctid) AS timers, array_agg(t.message_id) AS message_ids, array_agg(t.partition) AS partitions
             FROM queen.log_timers t
-            LEFT JOIN queen._named_queue(r.tenant_id, r.queue) q ON true
+            LEFT JOIN queen._named_queue(r_result.tenant_id, r_result.queue) q ON true
             WHERE t.ctid = ANY (v_exhausted)
             GROUP BY 1
             ORDER BY 1
         LOOP
-            PERFORM queen._provision(ARRAY[r.queue], ARRAY[r_target.name], r.tenant_id);
-            v_partition := (queen._partition_ids(ARRAY[r.queue], ARRAY[r_target.name], r.tenant_id))[1];
+            PERFORM queen._provision(ARRAY[r_result.queue], ARRAY[r_target.name], r_result.tenant_id);
+            v_partition := (queen._partition_ids(ARRAY[r_result.queue], ARRAY[r_target.name], r_result.tenant_id))[1];
             SELECT p.id INTO STRICT v_partition FROM queen.log_partitions p WHERE p.id = v_partition FOR KEY SHARE;
             WITH dead AS (
                 DELETE FROM queen.log_timers t WHERE t.ctid = ANY (r_target.timers) RETURNING t.*
@@ -63,12 +63,13 @@ BEGIN
                 RETURNING l AS letter
             )
             SELECT array_agg(f.letter) INTO v_letters FROM filed f;
-            PERFORM queen._notify_failure(l), queen._follow_ended_timer(queen._job_hash(r.tenant_id, r.queue, h.partition, l.transaction_id), l)
+            PERFORM queen._notify_failure(l),
+                queen._follow_ended_timer(queen._job_hash(r_result.tenant_id, r_result.queue, h.partition, l.transaction_id), l)
             FROM unnest(v_letters) l JOIN unnest(r_target.message_ids, r_target.partitions) h (message_id, partition) USING (message_id);
             PERFORM queen._record_task_event(v_letters[1].queue_id, 'dead_letter', cardinality(v_letters));
         END LOOP;
     EXCEPTION WHEN OTHERS THEN
-        RAISE WARNING 'timers of queue % could not be moved to the dead letters: %', to_json(r.queue), sqlerrm;
+        RAISE WARNING 'timers of queue % could not be moved to the dead letters: %', to_json(r_result.queue), sqlerrm;
         RETURN 0;
     END;
     RETURN cardinality(v_exhausted);

@@ -75,21 +75,23 @@ BEGIN
     END IF;
     -- A loop, because each batch depends on the outcome of those before it.
     FOR r_batch IN
-        SELECT array_agg(n.id) AS ids, array_agg(n.target) AS targets
+        SELECT array_agg(numbered.id) AS ids, array_agg(numbered.target) AS targets
         FROM (
-            SELECT c.*, count(*) FILTER (WHERE c.differs) OVER (PARTITION BY c.target ORDER BY c.message_id) AS turn
+            SELECT compared.*,
+                count(*) FILTER (WHERE compared.differs) OVER (PARTITION BY compared.target ORDER BY compared.message_id) AS turn
             FROM (
-                SELECT t.ctid AS id, t.message_id, d.deduplicates, dense_rank() OVER (ORDER BY t.queue, p.name) AS target,
-                    d.deduplicates <> lag(d.deduplicates) OVER (PARTITION BY t.queue, p.name ORDER BY t.message_id) AS differs
+                SELECT t.ctid AS id, t.message_id, option.deduplicates, dense_rank() OVER (ORDER BY t.queue, fired.name) AS target,
+                    option.deduplicates <> lag(option.deduplicates)
+                        OVER (PARTITION BY t.queue, fired.name ORDER BY t.message_id) AS differs
                 FROM queen.log_timers t
                 CROSS JOIN LATERAL queen._fired_partition(p_tenant_id, t.queue, t.partition, t.transaction_id, t.headers,
-                    t.message_id, t.updated_at) p
-                CROSS JOIN LATERAL (SELECT queen._deduplicates(t.headers)) d (deduplicates)
+                    t.message_id, t.updated_at) fired
+                CROSS JOIN LATERAL (SELECT queen._deduplicates(t.headers)) option (deduplicates)
                 WHERE t.ctid = ANY (p_timers)
-            ) c
-        ) n
-        GROUP BY n.turn, n.deduplicates
-        ORDER BY n.turn
+            ) compared
+        ) numbered
+        GROUP BY numbered.turn, numbered.deduplicates
+        ORDER BY numbered.turn
     LOOP
         RETURN QUERY
         SELECT array_agg(u.id), 'busy', NULL FROM unnest(r_batch.ids, r_batch.targets) u (id, target)

@@ -21,35 +21,35 @@ BEGIN
         WITH RECURSIVE names (queue, n) AS (
             SELECT coalesce(r_after.name, '') COLLATE "C", 0
             UNION ALL
-            SELECT t.queue, q.n + 1
-            FROM names q
+            SELECT t.queue, listed.n + 1
+            FROM names listed
             CROSS JOIN LATERAL (
                 SELECT x.queue FROM queen.log_timers x
-                WHERE x.tenant_id = v_tenant AND x.queue > q.queue
+                WHERE x.tenant_id = v_tenant AND x.queue > listed.queue
                 ORDER BY x.queue
                 LIMIT 1
             ) t
-            WHERE q.n <= p_limit
+            WHERE listed.n <= p_limit
         )
         SELECT queen._page_document('queues',
             array_agg(json_build_object(
-                'queue', q.queue,
-                'timers', least(c.timers, v_max),
-                'capped', c.timers > v_max,
-                'failing', CASE WHEN c.timers <= v_max THEN c.failing END,
-                'nextDeliverAt', CASE WHEN c.timers <= v_max THEN queen._utc_ms(c.next_at) END) ORDER BY q.n),
-            array_agg(queen._page_cursor('name', 0, q.queue, '') ORDER BY q.n),
+                'queue', listed.queue,
+                'timers', least(counts.timers, v_max),
+                'capped', counts.timers > v_max,
+                'failing', CASE WHEN counts.timers <= v_max THEN counts.failing END,
+                'nextDeliverAt', CASE WHEN counts.timers <= v_max THEN queen._utc_ms(counts.next_at) END) ORDER BY listed.n),
+            array_agg(queen._page_cursor('name', 0, listed.queue, '') ORDER BY listed.n),
             p_limit)
-        FROM names q
+        FROM names listed
         CROSS JOIN LATERAL (
             SELECT count(*) AS timers, count(*) FILTER (WHERE t.attempts > 0) AS failing, min(t.deliver_at) AS next_at
             FROM (
                 SELECT x.attempts, x.deliver_at FROM queen.log_timers x
-                WHERE x.tenant_id = v_tenant AND x.queue = q.queue
+                WHERE x.tenant_id = v_tenant AND x.queue = listed.queue
                 LIMIT v_max + 1
             ) t
-        ) c
-        WHERE q.n > 0);
+        ) counts
+        WHERE listed.n > 0);
 END $$;
 COMMENT ON FUNCTION queen.list_timer_queues_v1(integer, text, uuid) IS
 'Returns a page of the queues that have pending timers, by name, and counts up to 10000 timers of each. The queues need '

@@ -12,7 +12,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_deadline timestamptz;
     v_id_locked tid[];
-    r record;
+    r_batch record;
 BEGIN
     BEGIN
         RETURN QUERY SELECT * FROM queen._push_timers(p_tenant_id, p_timers, p_skip_locked => false);
@@ -20,7 +20,7 @@ BEGIN
     EXCEPTION WHEN OTHERS THEN
         v_deadline := clock_timestamp() + interval '1 second';
     END;
-    FOR r IN
+    FOR r_batch IN
         SELECT array_agg(t.ctid) AS timers,
             t.partition = 'Default' AND NOT (SELECT q.ordered FROM queen._named_queue(p_tenant_id, t.queue) q) AS is_unordered
         FROM queen.log_timers t
@@ -31,8 +31,8 @@ BEGIN
         GROUP BY t.queue, t.partition, queen._is_reserved(p.name)
         ORDER BY random()
     LOOP
-        FOR timers, status, error IN SELECT * FROM queen._push_timers_unless_busy(p_tenant_id, r.timers, v_deadline) LOOP
-            IF status = 'id_locked' AND r.is_unordered THEN
+        FOR timers, status, error IN SELECT * FROM queen._push_timers_unless_busy(p_tenant_id, r_batch.timers, v_deadline) LOOP
+            IF status = 'id_locked' AND r_batch.is_unordered THEN
                 v_id_locked := v_id_locked || timers;
             ELSE
                 status := replace(status, 'id_locked', 'busy');
@@ -42,8 +42,10 @@ BEGIN
     END LOOP;
     -- These come last, because finding many locked ids takes a while.
     v_deadline := clock_timestamp() + interval '250 ms';
-    FOR r IN SELECT array_agg(t.ctid) AS timers FROM queen.log_timers t WHERE t.ctid = ANY (v_id_locked) GROUP BY t.queue ORDER BY random() LOOP
-        RETURN QUERY SELECT * FROM queen._push_around_locked_ids(p_tenant_id, r.timers, v_deadline);
+    FOR r_batch IN
+        SELECT array_agg(t.ctid) AS timers FROM queen.log_timers t WHERE t.ctid = ANY (v_id_locked) GROUP BY t.queue ORDER BY random()
+    LOOP
+        RETURN QUERY SELECT * FROM queen._push_around_locked_ids(p_tenant_id, r_batch.timers, v_deadline);
     END LOOP;
 END $$;
 
@@ -79,7 +81,9 @@ BEGIN
         RETURN QUERY SELECT p_timers, 'id_locked', NULL;
         RETURN;
     END IF;
-    FOR v_half IN SELECT array_agg(h.id) FROM (SELECT u AS id, ntile(2) OVER (ORDER BY random()) AS n FROM unnest(p_timers) u) h GROUP BY h.n LOOP
+    FOR v_half IN
+        SELECT array_agg(h.id) FROM (SELECT u AS id, ntile(2) OVER (ORDER BY random()) AS n FROM unnest(p_timers) u) h GROUP BY h.n
+    LOOP
         v_locked := NULL;
         FOR timers, status, error IN SELECT * FROM queen._push_timers_unless_busy(p_tenant_id, v_half, p_deadline) LOOP
             IF status = 'id_locked' THEN

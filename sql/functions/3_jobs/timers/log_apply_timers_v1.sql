@@ -22,11 +22,11 @@ DECLARE
     v_now timestamptz := clock_timestamp();
     v_results queen.timer_result_row[];
     r_result queen.timer_result_row;
-    r queen.log_timers;
+    r_timer queen.log_timers;
     r_op record;
 BEGIN
-    r.tenant_id := queen._tenant(p_tenant_id);
-    r.producer_sub := p_producer_sub;
+    r_timer.tenant_id := queen._tenant(p_tenant_id);
+    r_timer.producer_sub := p_producer_sub;
     IF json_typeof(p_operations) <> 'array' THEN
         PERFORM queen._raise('QN400', 'p_operations must be an array', 'p_operations');
     ELSIF p_lock_timeout_ms IS NOT NULL THEN
@@ -40,28 +40,28 @@ BEGIN
                 cancel boolean, partition text, payload text, delay_ms float8, encrypted boolean, sealed boolean,
                 grp integer, headers text, deliver_at timestamptz)) WITH ORDINALITY o
         )
-        SELECT o.*, queen._is_encrypted(r.tenant_id, o.queue) AS must_seal
+        SELECT o.*, queen._is_encrypted(r_timer.tenant_id, o.queue) AS must_seal
         FROM ops o
         ORDER BY o.queue COLLATE "C", o.timer_key COLLATE "C", o.ordinality
     LOOP
         IF r_op.cancel THEN
-            r_result := queen._delete_timer(r.tenant_id, r_op.queue, r_op.timer_key);
+            r_result := queen._delete_timer(r_timer.tenant_id, r_op.queue, r_op.timer_key);
             r_result.transaction_id := coalesce(r_result.transaction_id, r_op.transaction_id);
         ELSIF (r_op.sealed IS TRUE) <> r_op.must_seal THEN
             PERFORM queen._raise('QN409', 'the encryption of the payload does not match the queue',
                 format('p_sealed[%s]', r_op.grp));
         ELSE
-            r.queue := r_op.queue;
-            r.timer_key := r_op.timer_key;
-            r.partition := r_op.partition;
-            r.transaction_id := r_op.transaction_id;
-            r.payload := r_op.payload;
-            r.headers := r_op.headers;
-            r.encrypted := r_op.encrypted OR r_op.sealed;
+            r_timer.queue := r_op.queue;
+            r_timer.timer_key := r_op.timer_key;
+            r_timer.partition := r_op.partition;
+            r_timer.transaction_id := r_op.transaction_id;
+            r_timer.payload := r_op.payload;
+            r_timer.headers := r_op.headers;
+            r_timer.encrypted := r_op.encrypted OR r_op.sealed;
             -- The limits prevent an overflow. Any negative delay is due immediately.
-            r.deliver_at := coalesce(r_op.deliver_at,
+            r_timer.deliver_at := coalesce(r_op.deliver_at,
                 v_now + least(greatest(r_op.delay_ms, -1e12), 1e14) * interval '1 ms');
-            r_result := queen._accept_timer(r, r_op.sequence, r_op.must_seal);
+            r_result := queen._accept_timer(r_timer, r_op.sequence, r_op.must_seal);
         END IF;
         v_results[r_op.ordinality] := r_result;
     END LOOP;

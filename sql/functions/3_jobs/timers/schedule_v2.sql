@@ -22,20 +22,20 @@ SET search_path = queen, pg_catalog, pg_temp
 AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();
-    r queen.log_timers;
+    r_timer queen.log_timers;
 BEGIN
-    r.tenant_id := queen._current_tenant();
-    IF queen._is_encrypted(r.tenant_id, p_queue) THEN
+    r_timer.tenant_id := queen._current_tenant();
+    IF queen._is_encrypted(r_timer.tenant_id, p_queue) THEN
         PERFORM queen._raise('QN409', 'the queue is encrypted: schedule its messages over HTTP');
     END IF;
-    r.queue := p_queue;
-    r.timer_key := coalesce(p_timer_key, gen_random_uuid()::text);
-    r.partition := p_partition;
-    r.transaction_id := p_transaction_id;
-    r.payload := p_payload::text;
-    r.headers := queen._headers_text(queen._with_message_key(p_headers, p_message_key));
-    r.deliver_at := p_deliver_at;
-    RETURN NEXT queen._accept_timer(r, nextval('queen.log_timers_id_seq'), p_sealed => NULL);
+    r_timer.queue := p_queue;
+    r_timer.timer_key := coalesce(p_timer_key, gen_random_uuid()::text);
+    r_timer.partition := p_partition;
+    r_timer.transaction_id := p_transaction_id;
+    r_timer.payload := p_payload::text;
+    r_timer.headers := queen._headers_text(queen._with_message_key(p_headers, p_message_key));
+    r_timer.deliver_at := p_deliver_at;
+    RETURN NEXT queen._accept_timer(r_timer, nextval('queen.log_timers_id_seq'), p_sealed => NULL);
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
 COMMENT ON FUNCTION queen.schedule_v2(text, json, timestamptz, text, text, text, jsonb, text) IS

@@ -14,40 +14,41 @@ BEGIN
 END $$;
 
 -- Raises QN400 for a timer whose message a push would reject, or whose time is out of range.
-CREATE OR REPLACE FUNCTION queen._check_timer(r queen.log_timers) RETURNS void
+CREATE OR REPLACE FUNCTION queen._check_timer(r_timer queen.log_timers) RETURNS void
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    v_names text COLLATE "C" := concat(r.queue, r.timer_key, r.partition, r.transaction_id);
+    v_names text COLLATE "C" := concat(r_timer.queue, r_timer.timer_key, r_timer.partition, r_timer.transaction_id);
 BEGIN
     -- Skip the full checks when they cannot fail.
-    IF (r.queue <> '' AND r.timer_key <> '' AND r.partition IS NOT NULL AND octet_length(v_names) <= 255
+    IF (r_timer.queue <> '' AND r_timer.timer_key <> '' AND r_timer.partition IS NOT NULL AND octet_length(v_names) <= 255
         AND v_names !~ E'[\\x01-\\x1f\\x7f]') IS NOT TRUE THEN
-        PERFORM queen._check_timer_key(r.queue, r.timer_key), queen._check_name(r.partition, 'partition'),
-            queen._check_items(ARRAY[r.transaction_id], p_keys => NULL);
+        PERFORM queen._check_timer_key(r_timer.queue, r_timer.timer_key), queen._check_name(r_timer.partition, 'partition'),
+            queen._check_items(ARRAY[r_timer.transaction_id], p_keys => NULL);
     END IF;
-    IF r.partition = '' THEN
+    IF r_timer.partition = '' THEN
         PERFORM queen._raise('QN400', 'partition must not be empty', 'partition');
-    ELSIF r.transaction_id = '' THEN
+    ELSIF r_timer.transaction_id = '' THEN
         PERFORM queen._raise('QN400', 'transaction_id must not be empty', 'transaction_id');
-    ELSIF r.payload IS NULL THEN
+    ELSIF r_timer.payload IS NULL THEN
         PERFORM queen._raise('QN400', 'payload must not be null; write the JSON null', 'payload');
-    ELSIF (r.deliver_at >= 'epoch' AND r.deliver_at < '2200-01-01Z') IS NOT TRUE THEN
+    ELSIF (r_timer.deliver_at >= 'epoch' AND r_timer.deliver_at < '2200-01-01Z') IS NOT TRUE THEN
         PERFORM queen._raise('QN400', 'deliver_at must be a time in the years 1970 to 2199', 'deliver_at');
     END IF;
-    IF r.partition <> 'Default' THEN
-        PERFORM queen._check_numbered(r.queue, q.numbered_partitions, r.partition)
-        FROM queen._named_queue(r.tenant_id, r.queue) q WHERE q.numbered_partitions > 0;
+    IF r_timer.partition <> 'Default' THEN
+        PERFORM queen._check_numbered(r_timer.queue, q.numbered_partitions, r_timer.partition)
+        FROM queen._named_queue(r_timer.tenant_id, r_timer.queue) q WHERE q.numbered_partitions > 0;
     END IF;
-    IF r.headers LIKE ANY (ARRAY['%"regent-priority"%', '%"regent-message-key"%']) THEN
-        PERFORM queen._check_priorities(r.tenant_id, ARRAY[r.queue], ARRAY[r.partition], '{1}', ARRAY[r.headers]);
-        IF queen._message_key(r.headers) COLLATE "C" !~ E'^[^\\x01-\\x1f\\x7f]+$'
-           OR octet_length(queen._message_key(r.headers)) > 1024 THEN
+    IF r_timer.headers LIKE ANY (ARRAY['%"regent-priority"%', '%"regent-message-key"%']) THEN
+        PERFORM queen._check_priorities(r_timer.tenant_id, ARRAY[r_timer.queue],
+            ARRAY[r_timer.partition], '{1}', ARRAY[r_timer.headers]);
+        IF queen._message_key(r_timer.headers) COLLATE "C" !~ E'^[^\\x01-\\x1f\\x7f]+$'
+           OR octet_length(queen._message_key(r_timer.headers)) > 1024 THEN
             PERFORM queen._raise('QN400', 'message_key must have 1 to 1024 bytes and no control character',
                 'message_key');
         END IF;
     END IF;
-    IF strpos(r.payload, E'\\u') > 0 THEN
-        PERFORM queen._check_surrogates(ARRAY[r.payload::json]);
+    IF strpos(r_timer.payload, E'\\u') > 0 THEN
+        PERFORM queen._check_surrogates(ARRAY[r_timer.payload::json]);
     END IF;
 END $$;
 
@@ -66,29 +67,30 @@ $$;
  * Locks:     the timer row. If it is being fired, the call waits and then creates a new timer.
  * Raises:    QN400 for a message that a push would reject, or a time that is out of range.
  */
-CREATE OR REPLACE FUNCTION queen._store_timer(r queen.log_timers, p_sequence bigint) RETURNS queen.timer_result_row
+CREATE OR REPLACE FUNCTION queen._store_timer(r_timer queen.log_timers, p_sequence bigint) RETURNS queen.timer_result_row
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_now timestamptz := coalesce(r.updated_at, clock_timestamp());
-    v_keeps_id boolean := queen._is_debounced(r.timer_key);
+    v_now timestamptz := coalesce(r_timer.updated_at, clock_timestamp());
+    v_keeps_id boolean := queen._is_debounced(r_timer.timer_key);
     r_out queen.timer_result_row;
 BEGIN
-    PERFORM queen._check_timer(r);
-    WHILE r.transaction_id IS NOT NULL LOOP
+    PERFORM queen._check_timer(r_timer);
+    WHILE r_timer.transaction_id IS NOT NULL LOOP
         PERFORM FROM queen.log_timer_outcomes o
-        WHERE o.job_hash = queen._job_hash(r.tenant_id, r.queue, r.partition, r.transaction_id)
-          AND o.deliver_at = date_trunc('milliseconds', r.deliver_at);
+        WHERE o.job_hash = queen._job_hash(r_timer.tenant_id, r_timer.queue, r_timer.partition, r_timer.transaction_id)
+          AND o.deliver_at = date_trunc('milliseconds', r_timer.deliver_at);
         EXIT WHEN NOT FOUND;
-        r.deliver_at := r.deliver_at + interval '1 ms';
+        r_timer.deliver_at := r_timer.deliver_at + interval '1 ms';
     END LOOP;
-    r.message_id := queen._id_base(r.deliver_at, p_sequence);
+    r_timer.message_id := queen._id_base(r_timer.deliver_at, p_sequence);
     INSERT INTO queen.log_timers AS t (tenant_id, queue, timer_key, partition, message_id, transaction_id, payload,
         encrypted, producer_sub, deliver_at, fire_at, created_at, updated_at, headers, expires_at, from_definition, key_role, unique_key,
         repeated_job)
-    VALUES (r.tenant_id, r.queue, r.timer_key, r.partition, r.message_id,
-        coalesce(r.transaction_id, r.message_id::text), r.payload, r.encrypted IS TRUE, r.producer_sub, r.deliver_at,
-        CASE WHEN r.repeated_job IS NULL THEN r.deliver_at ELSE v_now END, v_now, v_now, r.headers, r.expires_at, r.from_definition,
-        r.key_role, r.unique_key, r.repeated_job)
+    VALUES (r_timer.tenant_id, r_timer.queue, r_timer.timer_key, r_timer.partition, r_timer.message_id,
+        coalesce(r_timer.transaction_id, r_timer.message_id::text), r_timer.payload,
+        r_timer.encrypted IS TRUE, r_timer.producer_sub, r_timer.deliver_at,
+        CASE WHEN r_timer.repeated_job IS NULL THEN r_timer.deliver_at ELSE v_now END, v_now, v_now,
+        r_timer.headers, r_timer.expires_at, r_timer.from_definition, r_timer.key_role, r_timer.unique_key, r_timer.repeated_job)
     ON CONFLICT (tenant_id, queue, timer_key) DO UPDATE
     SET partition = excluded.partition, message_id = excluded.message_id,
         transaction_id = CASE WHEN v_keeps_id THEN t.transaction_id ELSE excluded.transaction_id END,
@@ -115,13 +117,14 @@ CREATE OR REPLACE FUNCTION queen._delete_timer(p_tenant_id uuid, p_queue text, p
 RETURNS queen.timer_result_row
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r queen.log_timers;
+    r_timer queen.log_timers;
 BEGIN
     PERFORM queen._check_timer_key(p_queue, p_timer_key);
     DELETE FROM queen.log_timers t
     WHERE t.tenant_id = p_tenant_id AND t.queue = p_queue AND t.timer_key = p_timer_key
-    RETURNING * INTO r;
-    PERFORM queen._record_canceled_timer(r) FROM queen._named_queue(p_tenant_id, r.queue) q WHERE queen._records_completions(q.id);
-    RETURN ROW(CASE WHEN r.queue IS NULL THEN 'absent' ELSE 'cancelled' END, p_queue, p_timer_key, r.transaction_id, NULL,
-        NULL)::queen.timer_result_row;
+    RETURNING * INTO r_timer;
+    PERFORM queen._record_canceled_timer(r_timer) FROM queen._named_queue(p_tenant_id, r_timer.queue) q
+    WHERE queen._records_completions(q.id);
+    RETURN ROW(CASE WHEN r_timer.queue IS NULL THEN 'absent' ELSE 'cancelled' END,
+        p_queue, p_timer_key, r_timer.transaction_id, NULL, NULL)::queen.timer_result_row;
 END $$;

@@ -14,10 +14,11 @@ END $$;
 
 -- Returns the times in the references of a timer and of those that it has replaced, newest first. Release 5 did not
 -- record the latter, so infinity stands for them.
-CREATE OR REPLACE FUNCTION queen._timer_times(r queen.log_timers) RETURNS timestamptz[]
+CREATE OR REPLACE FUNCTION queen._timer_times(r_timer queen.log_timers) RETURNS timestamptz[]
 LANGUAGE sql STABLE AS $$
-    SELECT date_trunc('milliseconds', r.deliver_at) || coalesce(r.earlier_times,
-        CASE WHEN r.updated_at > r.created_at AND r.updated_at < queen._upgraded_at() THEN '{infinity}'::timestamptz[] END)
+    SELECT date_trunc('milliseconds', r_timer.deliver_at) || coalesce(r_timer.earlier_times,
+        CASE WHEN r_timer.updated_at > r_timer.created_at AND r_timer.updated_at < queen._upgraded_at()
+            THEN '{infinity}'::timestamptz[] END)
 $$;
 
 /*
@@ -30,18 +31,19 @@ CREATE OR REPLACE FUNCTION queen._record_places(p_rows queen.push_row[], p_count
 RETURNS void
 LANGUAGE plpgsql VOLATILE STRICT AS $$
 DECLARE
-    r queen.push_row;
+    r_pushed queen.push_row;
     v_ends integer[] := queen._running_sums(p_counts);
     v_item integer;
     v_ids uuid[] := array_fill(NULL::uuid, ARRAY[v_ends[cardinality(v_ends)]]);
     v_offsets bigint[] := array_fill(NULL::bigint, ARRAY[cardinality(v_ids)]);
 BEGIN
-    FOREACH r IN ARRAY p_rows LOOP
-        CONTINUE WHEN r.status NOT IN ('queued', 'duplicate');
-        FOR k IN 1..coalesce(cardinality(r.items), r.frames) LOOP
-            v_item := coalesce(v_ends[r.grp], 0) + coalesce(r.items[k], r.first_item + k - 1) + 1;
-            v_ids[v_item] := r.partition_id;
-            v_offsets[v_item] := CASE WHEN r.status = 'queued' THEN r.base_offset + k - 1 ELSE r.item_offsets[k] END;
+    FOREACH r_pushed IN ARRAY p_rows LOOP
+        CONTINUE WHEN r_pushed.status NOT IN ('queued', 'duplicate');
+        FOR k IN 1..coalesce(cardinality(r_pushed.items), r_pushed.frames) LOOP
+            v_item := coalesce(v_ends[r_pushed.grp], 0) + coalesce(r_pushed.items[k], r_pushed.first_item + k - 1) + 1;
+            v_ids[v_item] := r_pushed.partition_id;
+            v_offsets[v_item] := CASE WHEN r_pushed.status = 'queued' THEN r_pushed.base_offset + k - 1
+                ELSE r_pushed.item_offsets[k] END;
         END LOOP;
     END LOOP;
     -- Retention has passed the original of some duplicates, and would not come back for their rows.
@@ -63,19 +65,20 @@ BEGIN
 END $$;
 
 -- Records that a timer has been canceled.
-CREATE OR REPLACE FUNCTION queen._record_canceled_timer(r queen.log_timers) RETURNS void
+CREATE OR REPLACE FUNCTION queen._record_canceled_timer(r_timer queen.log_timers) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     INSERT INTO queen.log_timer_outcomes (job_hash, deliver_at, state, expires_at)
-    SELECT queen._job_hash(r.tenant_id, r.queue, r.partition, r.transaction_id), t.at, 'canceled',
-        greatest(r.deliver_at, clock_timestamp()) + queen._canceled_timer_retention(r.tenant_id, r.queue)
-    FROM unnest(queen._timer_times(r)) t (at)
+    SELECT queen._job_hash(r_timer.tenant_id, r_timer.queue, r_timer.partition, r_timer.transaction_id), t.at, 'canceled',
+        greatest(r_timer.deliver_at, clock_timestamp()) + queen._canceled_timer_retention(r_timer.tenant_id, r_timer.queue)
+    FROM unnest(queen._timer_times(r_timer)) t (at)
     ON CONFLICT DO NOTHING;
-    IF r.key_role = 'awaits' THEN
-        PERFORM queen._wake_first_waiter(r);
+    IF r_timer.key_role = 'awaits' THEN
+        PERFORM queen._wake_first_waiter(r_timer);
     END IF;
-    PERFORM queen._follow_ended_timer(queen._job_hash(r.tenant_id, r.queue, r.partition, r.transaction_id), r_letter => NULL);
-    PERFORM queen._record_task_event(q.id, 'canceled', 1) FROM queen._named_queue(r.tenant_id, r.queue) q;
+    PERFORM queen._follow_ended_timer(queen._job_hash(r_timer.tenant_id, r_timer.queue, r_timer.partition, r_timer.transaction_id),
+        r_letter => NULL);
+    PERFORM queen._record_task_event(q.id, 'canceled', 1) FROM queen._named_queue(r_timer.tenant_id, r_timer.queue) q;
 END $$;
 
 -- Deletes up to p_max_rows expired outcomes of canceled timers, and returns their number. Locks them SKIP LOCKED.
@@ -96,13 +99,13 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._replace_timer(p_timer tid, p_partition_id uuid, p_offset bigint) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r queen.log_timers;
+    r_timer queen.log_timers;
     v_hash bigint;
 BEGIN
-    DELETE FROM queen.log_timers t WHERE t.ctid = p_timer RETURNING * INTO r;
-    v_hash := queen._job_hash(r.tenant_id, r.queue, r.partition, r.transaction_id);
+    DELETE FROM queen.log_timers t WHERE t.ctid = p_timer RETURNING * INTO r_timer;
+    v_hash := queen._job_hash(r_timer.tenant_id, r_timer.queue, r_timer.partition, r_timer.transaction_id);
     INSERT INTO queen.log_timer_outcomes (job_hash, deliver_at, state, partition_id, "offset")
-    SELECT v_hash, unnest(queen._timer_times(r)), 'fired', p_partition_id, p_offset
+    SELECT v_hash, unnest(queen._timer_times(r_timer)), 'fired', p_partition_id, p_offset
     ON CONFLICT DO NOTHING;
     PERFORM queen._follow_fired(ARRAY[v_hash], ARRAY[p_partition_id], ARRAY[p_offset]);
 END $$;

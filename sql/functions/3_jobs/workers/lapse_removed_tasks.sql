@@ -1,7 +1,7 @@
 -- Returns the earliest start of a worker that may have replaced those of a definition.
-CREATE OR REPLACE FUNCTION queen._successors_from(r queen.task_definitions) RETURNS timestamptz
+CREATE OR REPLACE FUNCTION queen._successors_from(r_definition queen.task_definitions) RETURNS timestamptz
 LANGUAGE sql STABLE AS $$
-    SELECT greatest(r.reported_since, r.last_seen_at - interval '1 hour')
+    SELECT greatest(r_definition.reported_since, r_definition.last_seen_at - interval '1 hour')
 $$;
 
 /*

@@ -80,18 +80,20 @@ BEGIN
         'unsettled', ARRAY(
             SELECT u.n - 1 FROM unnest(v_queues, v_definitions) WITH ORDINALITY u (queue, definition, n)
             WHERE NOT EXISTS (
-                SELECT FROM queen.task_definitions t
-                JOIN queen.queue_definitions d USING (tenant_id, queue)
-                CROSS JOIN LATERAL queen._definition_in_force(t.tenant_id, t.queue) f
-                CROSS JOIN LATERAL queen._withheld_members(d.created_queue, f.may_change_limits) withheld
-                WHERE t.tenant_id = v_tenant AND t.queue = u.queue AND t.definition = u.definition
-                  AND t.state = 'active' AND t.reported_at IS NOT NULL AND (t.may_change_limits OR NOT p_change_limits)
-                  AND d.expires_at IS NULL AND d.definition - withheld = f.definition - withheld
+                SELECT FROM queen.task_definitions own
+                JOIN queen.queue_definitions applied USING (tenant_id, queue)
+                CROSS JOIN LATERAL queen._definition_in_force(own.tenant_id, own.queue) in_force
+                CROSS JOIN LATERAL queen._withheld_members(applied.created_queue, in_force.may_change_limits) withheld
+                WHERE own.tenant_id = v_tenant AND own.queue = u.queue AND own.definition = u.definition
+                  AND own.state = 'active' AND own.reported_at IS NOT NULL AND (own.may_change_limits OR NOT p_change_limits)
+                  AND applied.expires_at IS NULL AND applied.definition - withheld = in_force.definition - withheld
                   AND NOT EXISTS (
-                      SELECT FROM jsonb_array_elements(f.definition -> 'schedules') m WHERE (
-                          SELECT true FROM queen.schedules s WHERE s.tenant_id = t.tenant_id AND s.queue = t.queue AND s.name = m ->> 'name') IS NULL)
+                      SELECT FROM jsonb_array_elements(in_force.definition -> 'schedules') m WHERE (
+                          SELECT true FROM queen.schedules s
+                          WHERE s.tenant_id = own.tenant_id AND s.queue = own.queue AND s.name = m ->> 'name') IS NULL)
                   AND NOT EXISTS (
-                      SELECT FROM queen.task_definitions o WHERE o.tenant_id = t.tenant_id AND o.queue = t.queue AND queen._must_lapse(o, t))
+                      SELECT FROM queen.task_definitions o
+                      WHERE o.tenant_id = own.tenant_id AND o.queue = own.queue AND queen._must_lapse(o, own))
                 OFFSET 0)
               -- A worker with a retired definition changes nothing, unless that definition must return.
               AND NOT EXISTS (
