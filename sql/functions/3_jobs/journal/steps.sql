@@ -114,24 +114,6 @@ EXCEPTION WHEN SQLSTATE 'QN001' THEN
     NULL;
 END $$;
 
--- Returns how often a leased job has failed since it last made progress. In an ordered batch, the count can be another job's.
-CREATE OR REPLACE FUNCTION queen._own_failures(r_job queen._held_job) RETURNS integer
-LANGUAGE plpgsql VOLATILE AS $$
-BEGIN
-    RETURN coalesce((
-        SELECT c.batch_retry_count FROM queen.log_consumers x, queen._cursor_at(x, r_job."offset") c
-        WHERE x.partition_id = r_job.partition_id AND x.consumer_group = r_job.consumer_group
-          AND c.failed_offset = r_job."offset"), 0);
-END $$;
-
--- Returns the queue of a leased job.
-CREATE OR REPLACE FUNCTION queen._held_queue(r_job queen._held_job) RETURNS queen.queues
-LANGUAGE plpgsql STABLE AS $$
-BEGIN
-    RETURN (SELECT q FROM queen.queues q WHERE q.id = (
-        SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = r_job.partition_id));
-END $$;
-
 /*
  * Returns the entry for an error of a step, which is retrying or failed. Without a limit of its own, the step also has no
  * more retries than its job, so the ack of an error that is not final cannot make a dead letter.
@@ -159,9 +141,3 @@ BEGIN
             THEN 'retrying' ELSE 'failed' END;
     RETURN r_entry;
 END $$;
-
--- Reports whether an error outside a step would make a dead letter of a leased job.
-CREATE OR REPLACE FUNCTION queen._is_last_attempt(r_job queen._held_job) RETURNS boolean
-LANGUAGE sql VOLATILE AS $$
-    SELECT NOT queen._has_retries(queen._held_queue(r_job), queen._own_failures(r_job))
-$$;

@@ -1,0 +1,113 @@
+-- The parts of log_check_jobs_step_v1. README.md describes the kinds of checks, and what their name and item mean.
+
+-- Returns when the first check is due, or NULL.
+CREATE OR REPLACE FUNCTION queen._next_check_at() RETURNS timestamptz
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN least(
+        (SELECT k.due_at FROM queen.job_checks k WHERE k.item = 0 ORDER BY k.due_at LIMIT 1),
+        (SELECT k.due_at FROM queen.job_checks k WHERE k.item > 0 ORDER BY k.due_at LIMIT 1));
+END $$;
+
+-- Returns the oldest due requests for jobs, as opposed to their children. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._due_job_checks(p_now timestamptz) RETURNS SETOF queen.job_checks
+LANGUAGE sql STABLE AS $$
+    SELECT * FROM queen.job_checks k WHERE k.item = 0 AND k.due_at <= p_now ORDER BY k.due_at LIMIT 10000
+$$;
+
+/*
+ * Runs due checks, and returns their number. Jobs have their own share, so that a signal need not wait for the children of
+ * another job, nor for a bulk cancellation. Jobs and cancellations come last, because they lock cursors. With p_separately, a check
+ * that fails is delayed, and the others continue.
+ */
+CREATE OR REPLACE FUNCTION queen._run_checks(p_max_rows integer, p_separately boolean) RETURNS integer
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_now timestamptz := clock_timestamp();
+    v_until timestamptz := v_now + interval '250 ms';
+    v_cancels_until timestamptz;
+    r_check queen.job_checks;
+    v_parents queen._journal_key[];
+    v_count integer := 0;
+BEGIN
+    -- A loop, so that it can stop at the time limit.
+    FOR r_check IN
+        (SELECT DISTINCT ON (d.partition_id, d."offset", d.name, d.item) d.*
+         FROM (SELECT * FROM queen.job_checks x WHERE x.item > 0 AND x.due_at <= v_now ORDER BY x.due_at LIMIT p_max_rows) d)
+        UNION ALL
+        (SELECT DISTINCT ON (d.partition_id, d."offset", d.name) d.*
+         FROM (SELECT * FROM queen._due_job_checks(v_now) x WHERE x.name <> 'on_cancel' LIMIT p_max_rows) d)
+        UNION ALL
+        (SELECT DISTINCT ON (d.partition_id, d."offset") d.*
+         FROM (SELECT * FROM queen._due_job_checks(v_now) x WHERE x.name = 'on_cancel' LIMIT p_max_rows) d)
+    LOOP
+        IF r_check.item = 0 AND r_check.name = 'on_cancel' THEN
+            v_cancels_until := coalesce(v_cancels_until, clock_timestamp() + interval '250 ms');
+        END IF;
+        CONTINUE WHEN v_count > 0
+            AND clock_timestamp() > coalesce(v_cancels_until,
+                v_until + CASE WHEN r_check.item = 0 THEN interval '250 ms' ELSE '0' END);
+        v_count := v_count + 1;
+        v_parents := CASE WHEN r_check.item > 0
+            THEN array_append(v_parents, ROW(r_check.partition_id, r_check."offset")::queen._journal_key)
+            ELSE v_parents END;
+        IF NOT p_separately THEN
+            PERFORM queen._run_check(r_check);
+            CONTINUE;
+        END IF;
+        BEGIN
+            PERFORM queen._run_check(r_check);
+        EXCEPTION WHEN OTHERS THEN
+            IF sqlstate <> '55P03' THEN
+                RAISE WARNING 'the check of the job at offset % of partition % failed, and will be repeated: %',
+                    r_check."offset", r_check.partition_id, sqlerrm;
+            END IF;
+            UPDATE queen.job_checks d SET due_at = clock_timestamp() + least(greatest(v_now - d.since, '200 ms'), '1 minute')
+            WHERE d.ctid = ANY (ARRAY(
+                SELECT x.ctid FROM queen.job_checks x
+                WHERE x.partition_id = r_check.partition_id AND x."offset" = r_check."offset"
+                  AND x.name = r_check.name AND x.item = r_check.item
+                  AND (x.due_at <= v_now) IS TRUE
+                FOR UPDATE SKIP LOCKED));
+        END;
+    END LOOP;
+    -- A later transaction takes these, when a parent's worker can see the results that this one has copied.
+    INSERT INTO queen.job_checks (partition_id, "offset") SELECT DISTINCT p.partition_id, p."offset" FROM unnest(v_parents) p;
+    INSERT INTO queen.job_checks (partition_id, "offset", name)
+    SELECT p.partition_id, p."offset", 'rewind' FROM (SELECT DISTINCT * FROM unnest(v_parents)) p
+    WHERE (SELECT true FROM queen._forgotten_spawns(p.partition_id, p."offset") LIMIT 1);
+    RETURN v_count;
+END $$;
+
+-- Replaces all requests for the job or child of k with the next one, if that is needed.
+CREATE OR REPLACE FUNCTION queen._run_check(r_check queen.job_checks) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_timers text[]; -- those of the duplicates of a child
+BEGIN
+    WITH taken AS (
+        DELETE FROM queen.job_checks d WHERE d.ctid = ANY (ARRAY(
+            SELECT x.ctid FROM queen.job_checks x
+            WHERE x.partition_id = r_check.partition_id AND x."offset" = r_check."offset"
+              AND x.name = r_check.name AND (x.item BETWEEN r_check.item AND r_check.item)
+            FOR UPDATE SKIP LOCKED))
+        RETURNING d.since, d.cancels, d.redrives, d.timer_reference
+    )
+    SELECT coalesce(max(t.since), r_check.since), coalesce(bool_or(t.cancels), false), bool_or(t.redrives),
+        array_agg(t.timer_reference) FILTER (WHERE r_check.item > 0 AND t.timer_reference IS NOT NULL)
+    INTO r_check.since, r_check.cancels, r_check.redrives, v_timers FROM taken t;
+    IF v_timers IS NOT NULL THEN
+        PERFORM queen._share_child(r_check, t.reference) FROM unnest(v_timers) t (reference);
+        r_check.timer_reference := NULL;
+    END IF;
+    r_check.redriven := false;
+    r_check.due_at := clock_timestamp() + least(greatest(clock_timestamp() - r_check.since, '20 ms'), '1 hour');
+    r_check := CASE WHEN r_check.item > 0 THEN queen._follow_child(r_check)
+        WHEN r_check.name = 'on_cancel' THEN queen._check_cancellation(r_check)
+        WHEN r_check.name = 'rewind' THEN queen._check_rewind(r_check)
+        WHEN r_check.name = 'locked_cursor' THEN queen._check_locked_cursor(r_check)
+        WHEN r_check.timer_reference IS NULL THEN queen._check_job(r_check) ELSE queen._check_early_signals(r_check) END;
+    IF r_check.due_at IS NOT NULL THEN
+        INSERT INTO queen.job_checks SELECT r_check.*;
+    END IF;
+END $$;
