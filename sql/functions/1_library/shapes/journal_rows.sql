@@ -9,15 +9,15 @@ WHERE false;
 CREATE OR REPLACE VIEW queen._held_job AS
 SELECT
     NULL::uuid AS tenant_id,
-    NULL::uuid AS partition_id,
+    NULL::uuid AS partition_id,   -- with offset, the leased message
     NULL::bigint AS "offset",
     NULL::text AS consumer_group,
     NULL::text AS lease_id,
-    NULL::boolean AS encrypted,
+    NULL::boolean AS encrypted,   -- its queue is
     NULL::boolean AS canceled,
     NULL::uuid AS journal_id,     -- with journal_offset, its _journal_key
     NULL::bigint AS journal_offset,
-    NULL::boolean AS may_have_emitted
+    NULL::boolean AS may_have_emitted -- some job of its queue has
 WHERE false;
 
 -- A call of log_call_journals_v1. Its columns are the arguments of log_open_journal_v1 or log_record_result_v1.

@@ -1,65 +1,71 @@
 -- How the cancellation of a job reaches its children.
 
 /*
- * Cancels some children of a job, or only of the spawn k.name, and reports whether it has found any.
+ * Cancels some children of the job of a journal, or only those of p_only_spawn, and reports whether it has found any. A
+ * child follows its parent until a cancellation has reached it, so repeated calls come to an end.
  *
- * Most children are messages that have not started. It cancels those in bulk, and records their end at once. Any other gets a
- * check of its own, which also follows a timer or a redrive, and passes the cancellation on through a dead letter.
+ * Most children are messages that have not started. It cancels those in bulk, and records their end at once. Any other gets
+ * a check of its own, which also follows a timer or a redrive, and passes the cancellation on through a dead letter.
  *
  * Locks:     _cancellation_lock in shared mode, and the cursors and open messages of the children's jobs (see _cancel_runs);
  *            then the children, with their checks and counts.
  * Bounds:    1,000 children of one spawn.
  */
-CREATE OR REPLACE FUNCTION queen._cancel_children(r_check queen.job_checks) RETURNS boolean
+CREATE OR REPLACE FUNCTION queen._cancel_children(p_partition_id uuid, p_offset bigint, p_only_spawn text DEFAULT NULL)
+RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
+    -- Each of the two states has its own index.
     v_children queen.job_children[] := ARRAY(
         (SELECT c FROM queen.job_children c
-         WHERE c.partition_id = r_check.partition_id AND c."offset" = r_check."offset"
-           AND c.follows AND c.state = 'unfinished' AND r_check.name IN ('', c.name))
+         WHERE c.partition_id = p_partition_id AND c."offset" = p_offset
+           AND c.follows AND c.state = 'unfinished' AND (p_only_spawn IS NULL OR c.name = p_only_spawn COLLATE "C"))
         UNION ALL
         (SELECT c FROM queen.job_children c
-         WHERE c.partition_id = r_check.partition_id AND c."offset" = r_check."offset"
-           AND c.follows AND c.state = 'dead_letter' AND r_check.name IN ('', c.name))
+         WHERE c.partition_id = p_partition_id AND c."offset" = p_offset
+           AND c.follows AND c.state = 'dead_letter' AND (p_only_spawn IS NULL OR c.name = p_only_spawn COLLATE "C"))
         LIMIT 1000);
-    v_name text := v_children[1].name;
-    v_items integer[] := ARRAY(SELECT c.item FROM unnest(v_children) c WHERE c.name = v_name);
+    v_spawn text := v_children[1].name; -- the one that this call handles
+    v_items integer[] := ARRAY(SELECT c.item FROM unnest(v_children) c WHERE c.name = v_spawn);
     v_watches queen.job_checks[];
     v_runs queen._job_run[];
 BEGIN
-    IF v_name IS NULL THEN
+    IF v_spawn IS NULL THEN
         RETURN false;
     END IF;
-    -- A child that has further checks may have moved, and the check of a shared one releases it.
+
+    -- Cancel in bulk the children whose only check tells where their message is. One that has further checks may have moved,
+    -- and the check of a shared one releases it.
     v_watches := ARRAY(
         SELECT requests.checks[1] FROM unnest(v_children) child CROSS JOIN LATERAL (
             SELECT array_agg(x) AS checks FROM queen.job_checks x
-            WHERE x.partition_id = r_check.partition_id AND x."offset" = r_check."offset"
-              AND x.name = v_name COLLATE "C" AND x.item = child.item) requests
-        WHERE child.name = v_name AND NOT child.shared AND cardinality(requests.checks) = 1);
-    v_runs := queen._child_runs(r_check, v_name, v_watches);
+            WHERE x.partition_id = p_partition_id AND x."offset" = p_offset
+              AND x.name = v_spawn COLLATE "C" AND x.item = child.item) requests
+        WHERE child.name = v_spawn AND NOT child.shared AND cardinality(requests.checks) = 1);
+    v_runs := queen._child_runs(p_partition_id, p_offset, v_spawn, v_watches);
     IF v_runs <> '{}' THEN
-        v_runs := v_runs[:(queen._cancel_runs(v_runs)).runs];
+        v_runs := v_runs[:(queen._cancel_runs(v_runs)).runs]; -- it stops at a locked cursor
         PERFORM queen._record_task_event(v_runs[1].queue_id, 'changed');
-        PERFORM queen._force_cancellations(u.queue_id, u.partition_id, u.offsets) FROM unnest(v_runs) u
-        WHERE (SELECT queen._is_forced(r_check.partition_id, r_check."offset"));
+        PERFORM queen._force_cancellations(run.queue_id, run.partition_id, run.offsets) FROM unnest(v_runs) run
+        WHERE (SELECT queen._is_forced(p_partition_id, p_offset));
         PERFORM queen._end_canceled_children(v_runs, v_watches);
     END IF;
+
+    -- Request a check for each child that this has not ended.
     WITH reached AS (
         UPDATE queen.job_children c SET follows = false
-        WHERE c.partition_id = r_check.partition_id AND c."offset" = r_check."offset"
-          AND c.name = v_name COLLATE "C" AND c.item = ANY (v_items)
+        WHERE c.partition_id = p_partition_id AND c."offset" = p_offset AND c.name = v_spawn COLLATE "C" AND c.item = ANY (v_items)
           AND c.follows IS TRUE
         RETURNING c.item
     )
     INSERT INTO queen.job_checks (partition_id, "offset", name, item, cancels)
-    SELECT r_check.partition_id, r_check."offset", v_name, r.item, true FROM reached r;
+    SELECT p_partition_id, p_offset, v_spawn, reached.item, true FROM reached;
     RETURN true;
 END $$;
 
 /*
- * Cancels one child for its check. That check has deleted the requests by which _is_under_hook finds the parent, so one is there
- * for the time of the cancellation.
+ * Cancels the job of one child. _is_under_hook finds a job's parent by the requests that watch the job, and the running
+ * check has deleted those. This function therefore inserts one for the time of the cancellation.
  *
  * Locks:     the arrival, timer, delivery or dead letter of the child's job; see cancel_job_v2.
  */
@@ -77,15 +83,16 @@ BEGIN
     DELETE FROM queen.job_checks k WHERE k.ctid = v_request;
 END $$;
 
--- Returns the watched messages of a spawn as runs for _cancel_runs. Under one run for each key, a job can stand for others, so it has none.
-CREATE OR REPLACE FUNCTION queen._child_runs(r_check queen.job_checks, p_name text, p_watches queen.job_checks[])
+-- Returns the watched messages of a spawn's children as runs for _cancel_runs. It returns none for a task with one run for
+-- each key, because a job of that can stand for others.
+CREATE OR REPLACE FUNCTION queen._child_runs(p_partition_id uuid, p_offset bigint, p_name text, p_watches queen.job_checks[])
 RETURNS queen._job_run[]
 LANGUAGE plpgsql STABLE
 SET enable_sort = on AS $$
 DECLARE
     v_queue_id uuid := (
-        SELECT q.id FROM queen._child_counts(r_check.partition_id, r_check."offset", p_name) counts,
-            queen._journal_owner(r_check.partition_id, r_check."offset") parent,
+        SELECT q.id FROM queen._child_counts(p_partition_id, p_offset, p_name) counts,
+            queen._journal_owner(p_partition_id, p_offset) parent,
             queen._named_queue(parent.tenant_id, counts.task) q);
     v_group text := queen._task_group(v_queue_id);
 BEGIN

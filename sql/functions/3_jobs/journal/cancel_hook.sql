@@ -14,8 +14,9 @@
  */
 
 /*
- * Requests that check for offsets that the caller cancels at p_at, and returns those whose cancellation it has deferred. p_group is
- * empty for all groups. It must run before the trigger of the caller's own rows, which SET CONSTRAINTS can make immediate.
+ * Requests the check on_cancel for offsets that the caller cancels at p_at, and returns those whose cancellation it has
+ * deferred. p_group is empty for all groups. It must run before the trigger of the caller's own rows, which SET CONSTRAINTS
+ * can make immediate.
  *
  * Locks:     the cancellations.
  * Bounds:    the open messages, redrives and entries of journals in the range, and 1,000 ancestors of each child.
@@ -30,6 +31,7 @@ DECLARE
     v_group text;
     v_deferred int8multirange;
 BEGIN
+    -- Only a job with the hook, or a child, whose ancestors may have it, can need the check. For any other, v_group stays NULL.
     IF v_has_hook OR EXISTS (SELECT FROM queen._watchers(p_partition_id, lower(p_offsets), upper(p_offsets) - 1) w WHERE w.item > 0) THEN
         v_group := queen._task_group(p_queue_id);
     END IF;
@@ -38,6 +40,7 @@ BEGIN
         RETURN '{}';
     END IF;
     v_awaits_hook := v_has_hook AND queen._awaits_cancel_hook(p_queue_id);
+    -- A job that has been delivered is deferred for its own hook, or for that of an ancestor if it is leased or has children.
     WITH jobs AS MATERIALIZED (
         SELECT journal.*, delivered.at, v_awaits_hook OR CASE
             WHEN delivered.at <= (queen._job_delivery(p_partition_id, v_group, delivered.at)).batch_end OR queen._has_spawns(journal)
@@ -105,7 +108,8 @@ LANGUAGE sql VOLATILE AS $$
         THEN NOT pg_advisory_unlock(queen._journal_lock(p_partition_id, p_offset)) ELSE true END
 $$;
 
--- Adds that entry unless it exists. Above READ COMMITTED, it raises 40001 if the snapshot lacks an existing one.
+-- Closes a journal by adding the entry that _hook_entry returns, unless that exists. Above READ COMMITTED, it raises 40001
+-- if the snapshot lacks an existing one.
 CREATE OR REPLACE FUNCTION queen._close_journal(p_partition_id uuid, p_offset bigint) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
@@ -123,11 +127,9 @@ CREATE OR REPLACE FUNCTION queen._check_cancellation(r_check queen.job_checks) R
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_status queen.job_row_v2 := queen._latest_status(r_check.partition_id, r_check."offset");
-    r_entry queen.job_journal := queen._hook_entry(r_check.partition_id, r_check."offset");
+    r_hook_entry queen.job_journal := queen._hook_entry(r_check.partition_id, r_check."offset");
     v_soon timestamptz := least(r_check.due_at, clock_timestamp() + interval '1 second'); -- for what alerts no watcher
-    r_all_spawns queen.job_checks := r_check;
 BEGIN
-    r_all_spawns.name := '';
     r_check.watched_id := r_status.partition_id;
     r_check.watched_offset := r_status."offset";
     r_check.deadlocked_queue_id := NULL;
@@ -138,20 +140,20 @@ BEGIN
         PERFORM queen._end_deferral(r_check);
         RETURN NULL;
     ELSIF queen._is_forced(r_check.partition_id, r_check."offset") THEN
-        PERFORM queen._force_descendants(r_check, r_entry.value::json #>> '{}'), queen._end_deferral(r_check);
+        PERFORM queen._force_descendants(r_check, r_hook_entry.value::json #>> '{}'), queen._end_deferral(r_check);
         RETURN NULL;
-    ELSIF r_entry.state = 'completed' THEN -- the hook's job has been enqueued
-        RETURN queen._follow_hook(r_check, r_status, r_entry);
-    ELSIF r_entry.state IS NULL THEN
+    ELSIF r_hook_entry.state = 'completed' THEN -- the hook's job has been enqueued
+        RETURN queen._follow_hook(r_check, r_status, r_hook_entry);
+    ELSIF r_hook_entry.state IS NULL THEN -- phase 1
         r_check.due_at := CASE WHEN queen._close_canceled_job(r_check, r_status) THEN clock_timestamp() ELSE v_soon END;
-    ELSIF queen._is_journal_in_use(r_check.partition_id, r_check."offset") THEN
+    ELSIF queen._is_journal_in_use(r_check.partition_id, r_check."offset") THEN -- phase 2
         r_check.due_at := v_soon;
-    ELSIF queen._cancel_children(r_all_spawns) THEN
+    ELSIF queen._cancel_children(r_check.partition_id, r_check."offset") THEN -- phase 3
         r_check.due_at := clock_timestamp();
     ELSIF queen._count_awaited_children(r_check.partition_id, r_check."offset") > 0 THEN
         r_check.due_at := clock_timestamp() + interval '1 minute'; -- _check_job requests it earlier
-    ELSE
-        RETURN queen._follow_hook(r_check, r_status, r_entry);
+    ELSE -- phases 4 and 5
+        RETURN queen._follow_hook(r_check, r_status, r_hook_entry);
     END IF;
     RETURN r_check;
 END $$;
@@ -191,13 +193,13 @@ END $$;
  *
  * Locks:     the hook's entry; if the cancellation ends, the job's cursor and open message, and the cancellation.
  */
-CREATE OR REPLACE FUNCTION queen._follow_hook(r_check queen.job_checks, r_status queen.job_row_v2, r_entry queen.job_journal)
+CREATE OR REPLACE FUNCTION queen._follow_hook(r_check queen.job_checks, r_status queen.job_row_v2, r_hook_entry queen.job_journal)
 RETURNS queen.job_checks
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_queue queen.queues := (
         SELECT q FROM queen.queues q WHERE q.id = (SELECT o.queue_id FROM queen._owner(r_status.partition_id) o));
-    v_reference text := r_entry.value::json #>> '{}';
+    v_reference text := r_hook_entry.value::json #>> '{}';
     r_hook queen.job_row_v2;
 BEGIN
     IF queen._has_hook(r_queue, '.on_cancel') THEN
@@ -209,6 +211,7 @@ BEGIN
         SELECT queen._count_awaited_children(h.partition_id, h."offset") > 0 FROM queen._journal_of(r_hook.partition_id, r_hook."offset") h) THEN
         r_hook.state := 'canceling';
     END IF;
+    -- The cancellation ends if the hook's job has ended for good or there is none, and also if it need not wait for that job.
     IF (queen._is_holding(r_hook.state) OR r_hook.dead_letter_id IS NOT NULL AND r_hook.state = 'dead_letter') IS NOT TRUE THEN
         PERFORM queen._end_deferral(r_check);
         RETURN NULL;

@@ -2,7 +2,8 @@
 -- a forgotten child. A bulk redrive leaves such a child out.
 
 /*
- * Reports whether the failure of a dead letter is caught, or that of an ancestor which has failed with it.
+ * Reports whether the failure of a dead letter is caught, or that of an ancestor which has failed with it. p_depth counts
+ * the ancestors that it has passed.
  *
  * Bounds:    100 ancestors.
  */
@@ -12,6 +13,7 @@ BEGIN
     -- Release 8 has let several parents share a child.
     RETURN (
         SELECT bool_and(CASE
+            -- The parent's last wait for the spawn has ended, and has not ended the parent's run.
             WHEN (
                 SELECT wait.state <> 'waiting' AND NOT wait.reopened FROM queen.job_journal wait
                 WHERE wait.partition_id = spawn.partition_id AND wait."offset" = spawn."offset"
@@ -19,6 +21,7 @@ BEGIN
                 ORDER BY wait.number DESC LIMIT 1) THEN true
             WHEN queen._is_forgotten(spawn.partition_id, spawn."offset", spawn.name) THEN true
             WHEN (queen._latest_status(spawn.partition_id, spawn."offset")).state IN ('canceling', 'canceled') THEN true
+            -- The parent is itself a dead letter whose failure is caught.
             ELSE p_depth < 100 AND EXISTS (
                 SELECT FROM queen._journal_messages(spawn.partition_id, spawn."offset") message CROSS JOIN LATERAL (
                     SELECT x.caught FROM queen.log_dlq x

@@ -2,8 +2,11 @@
 -- describes checks, and _follow_child is where this one begins.
 
 /*
- * Cancels a child if that is requested, and copies its result if it has ended. An encrypted parent gets no plaintext output, so such
- * a child stays unfinished until log_store_child_output_v1 has left the envelope in its row.
+ * Cancels a child if that is requested, and copies its result if it has ended. Returns the next request, whose due_at is
+ * NULL if the child needs none.
+ *
+ * An encrypted parent gets no plaintext output, so such a child stays unfinished until log_store_child_output_v1 has left
+ * the envelope in its row.
  *
  * Locks:     to cancel the child's job, those of cancel_job_v2; then the counts of its spawn, and the child.
  */
@@ -20,7 +23,7 @@ BEGIN
     FROM queen.job_children x, queen._journal_owner(r_check.partition_id, r_check."offset") parent
     WHERE x.partition_id = r_check.partition_id AND x."offset" = r_check."offset" AND x.name = r_check.name AND x.item = r_check.item
       AND (x.state IN ('unfinished', 'dead_letter')) IS TRUE;
-    IF r_found.tenant_id IS NULL THEN
+    IF r_found.tenant_id IS NULL THEN -- the child has ended for good, or it or its parent is gone
         RETURN NULL;
     END IF;
     r_child := r_found.child;
@@ -32,14 +35,16 @@ BEGIN
     r_status := queen._job_status(v_tenant, r_child.reference, p_group => NULL);
     r_check.needs_key := NULL;
     IF r_status.state = 'completed' AND r_child.output IS NOT NULL THEN
-        r_status.output := r_child.output;
+        r_status.output := r_child.output; -- the envelope
     ELSIF r_status.state = 'completed' AND r_status.output::text <> 'null' AND r_found.is_encrypted THEN
         r_check.needs_key := NOT queen._are_envelopes(ARRAY[r_status.output::text]);
     END IF;
     IF r_status.state NOT IN ('completed', 'dead_letter', 'canceled', 'unknown') OR r_status.output_pending OR r_check.needs_key THEN
+        -- The child is unfinished, perhaps again after a redrive.
         r_check.due_at := least(r_check.due_at, CASE WHEN r_status.expires_at > now() THEN r_status.expires_at END);
         PERFORM queen._copy_result(v_tenant, r_child, r_status, 'unfinished') WHERE r_child.state <> 'unfinished';
     ELSE
+        -- The child has ended. A dead letter stays watched by a request that is never due, so that its redrive finds the parent.
         r_check.due_at := CASE WHEN r_status.state = 'dead_letter' THEN 'infinity'::timestamptz END;
         PERFORM queen._copy_result(v_tenant, r_child, r_status, r_status.state);
     END IF;
@@ -64,8 +69,9 @@ DECLARE
     v_error text := CASE p_state WHEN 'completed' THEN r_status.output_error WHEN 'dead_letter' THEN r_status.last_error
         WHEN 'canceled' THEN CASE WHEN r_status.expired THEN r_status.last_error END END;
     v_encrypted boolean := false;
-    v_bytes bigint;
+    v_spawn_bytes bigint;
 BEGIN
+    -- An output that only looks like an envelope is none, unless a server or the child's queue has encrypted it.
     IF strpos(v_output, '"authTag"') > 0 THEN
         v_encrypted := queen._are_envelopes(ARRAY[v_output])
             AND (r_child.output IS NOT NULL OR EXISTS (
@@ -74,18 +80,20 @@ BEGIN
     INSERT INTO queen.job_child_counts AS n (partition_id, "offset", name, output_bytes, completed, failed, ended_at)
     VALUES (r_child.partition_id, r_child."offset", r_child.name, queen._value_bytes(nullif(v_output, 'null'), v_encrypted),
         (p_state = 'completed')::integer,
+        -- A dead letter has been counted as failed before.
         (p_state NOT IN ('completed', 'unfinished'))::integer - (r_child.state = 'dead_letter')::integer,
         CASE WHEN p_state <> 'unfinished' THEN CASE WHEN r_status.expired THEN r_status.expires_at ELSE r_status.finished_at END END)
     ON CONFLICT ON CONSTRAINT job_child_counts_pkey DO UPDATE
     SET output_bytes = n.output_bytes + excluded.output_bytes, completed = n.completed + excluded.completed,
         failed = n.failed + excluded.failed,
         ended_at = greatest(n.ended_at, excluded.ended_at)
-    RETURNING n.output_bytes INTO v_bytes;
-    IF v_bytes > 16777216 AND v_output <> 'null' THEN
+    RETURNING n.output_bytes INTO v_spawn_bytes;
+    IF v_spawn_bytes > 16777216 AND v_output <> 'null' THEN
         v_output := NULL;
         v_error := 'the outputs of the children have more than 16 MiB in all';
         v_encrypted := false;
-    ELSIF strpos(v_error, '[encrypted:') > 0 THEN -- in another queue, the error quotes a payload, and must not hold up the parent
+    ELSIF strpos(v_error, '[encrypted:') > 0 THEN
+        -- Where the child's queue has no envelopes, the error only quotes a payload, and must not hold up the parent.
         v_encrypted := EXISTS (
             SELECT FROM queen.queues q
             WHERE q.id = (SELECT n.id FROM queen._named_queue(p_tenant_id, r_status.queue) n) AND queen._may_hold_envelopes(q));

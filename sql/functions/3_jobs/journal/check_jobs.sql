@@ -2,7 +2,8 @@
 -- README.md describes checks.
 
 /*
- * Wakes a job whose wait is over, or cancels or forgets some of the children of one that is being canceled or has ended.
+ * Wakes a job whose wait is over. If the job is being canceled or has ended, it cancels or forgets some of its children
+ * instead. Returns the next request, or NULL fields.
  *
  * Locks:     the job's cursor, SKIP LOCKED, and its open message; or else the rows and cursors of its children.
  * Isolation: READ COMMITTED. One statement reads the status and the lease, or a postponement between them would be missed.
@@ -12,53 +13,58 @@ CREATE OR REPLACE FUNCTION queen._check_job(r_check queen.job_checks) RETURNS qu
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_message record;
-    v_repeats boolean := false;
+    r_status queen.job_row_v2;
+    v_must_repeat boolean := false;
     v_is_canceling boolean := false;
     v_is_deferred boolean := false;
 BEGIN
     r_check.watched_id := NULL;
     r_check.watched_offset := NULL;
     r_check.deadlocked_queue_id := NULL;
-    -- A loop, because after a seek, several messages of a redriven job can be unfinished.
+
+    -- Wake and watch the job's unfinished message. A loop, because after a seek, a redriven job can have several.
     FOR r_message IN
-        SELECT status AS job, status.state,
-            queen._job_delivery(status.partition_id, status.consumer_group, status."offset") AS delivery
+        SELECT status, queen._job_delivery(status.partition_id, status.consumer_group, status."offset") AS delivery
         FROM queen._journal_messages(r_check.partition_id, r_check."offset") message
         CROSS JOIN LATERAL (
-            SELECT task_group.name FROM queen._owner(message.partition_id) o, queen._task_group(o.queue_id) task_group (name)
+            SELECT g.name FROM queen._owner(message.partition_id) o, queen._task_group(o.queue_id) g (name)
             -- _message_jobs would follow all later redrives from each of these.
-            WHERE task_group.name IS NULL
-                OR (SELECT s.state FROM queen._states(message.partition_id, task_group.name, message.at,
-                    message.at, now()) s) NOT IN ('redriven', 'unknown')
+            WHERE g.name IS NULL OR (
+                SELECT s.state FROM queen._states(message.partition_id, g.name, message.at, message.at, now()) s
+            ) NOT IN ('redriven', 'unknown')
             OFFSET 0) task_group
         CROSS JOIN LATERAL queen._message_jobs(message.partition_id, message.at, p_id => NULL,
             p_group => task_group.name, p_now => clock_timestamp()) status
     LOOP
-        r_check.cancels := r_check.cancels OR r_message.state = 'canceled';
-        v_is_canceling := v_is_canceling OR r_message.state = 'canceling';
+        r_status := r_message.status;
+        r_check.cancels := r_check.cancels OR r_status.state = 'canceled';
+        v_is_canceling := v_is_canceling OR r_status.state = 'canceling';
         v_is_deferred := v_is_deferred
-            OR r_message.state = 'canceling'
-                AND queen._is_deferred((r_message.job).partition_id, (r_message.job).consumer_group, (r_message.job)."offset");
-        CONTINUE WHEN r_message.state NOT IN ('pending', 'running', 'retrying', 'canceling');
-        r_check.watched_id := (r_message.job).partition_id;
-        r_check.watched_offset := (r_message.job)."offset";
-        v_repeats := NOT queen._wake_job(r_check, r_message.job, r_message.delivery) OR v_repeats;
+            OR r_status.state = 'canceling' AND queen._is_deferred(r_status.partition_id, r_status.consumer_group, r_status."offset");
+        CONTINUE WHEN r_status.state NOT IN ('pending', 'running', 'retrying', 'canceling');
+        r_check.watched_id := r_status.partition_id;
+        r_check.watched_offset := r_status."offset";
+        v_must_repeat := NOT queen._wake_job(r_check, r_status, r_message.delivery) OR v_must_repeat;
     END LOOP;
     IF r_check.cancels OR v_is_canceling THEN
         PERFORM queen._repeat_cancel_check(r_check.partition_id, r_check."offset"); -- it may wait for a child that has just ended
     END IF;
-    IF r_check.watched_id IS NULL THEN
+    IF r_check.watched_id IS NULL THEN -- the job has ended
         RETURN queen._release_children(r_check);
     END IF;
-    r_check.cancels := false; -- a seek has made the job run again
+
+    -- Decide when to check the unfinished job again.
+    r_check.cancels := false; -- if it had been canceled, a seek has made it run again
     IF v_is_deferred THEN
         r_check.due_at := now() + interval '1 hour'; -- _check_cancellation cancels the children when the handler has ended
     ELSIF v_is_canceling THEN
-        r_check.due_at := CASE WHEN queen._cancel_children(r_check) THEN clock_timestamp() ELSE r_check.due_at END;
-    ELSIF v_repeats THEN
-        NULL;
+        IF queen._cancel_children(r_check.partition_id, r_check."offset") THEN
+            r_check.due_at := clock_timestamp();
+        END IF;
+    ELSIF v_must_repeat THEN
+        NULL; -- after the delay that _run_check has set
     ELSIF NOT queen._has_spawns(ROW(r_check.partition_id, r_check."offset")) THEN
-        r_check.due_at := NULL;
+        r_check.due_at := NULL; -- only a parent needs to be watched
     ELSIF queen._is_deadlocked(r_check) THEN
         r_check.deadlocked_queue_id := (SELECT o.queue_id FROM queen._owner(r_check.watched_id) o);
         r_check.due_at := now() + interval '1 minute';
@@ -79,7 +85,8 @@ CREATE OR REPLACE FUNCTION queen._wake_job(
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     IF r_status."offset" <= r_delivery.batch_end THEN
-        RETURN false; -- the status of a leased job can be pending, inside an ordered batch
+        -- The job is leased, so its postponement may be on the way. Its status would not tell, inside an ordered batch.
+        RETURN false;
     ELSIF queen._is_postponed(r_status.run_at, r_delivery.lease_acquired_at, r_delivery.last_error_at, clock_timestamp())
         AND EXISTS (
         SELECT FROM queen.job_journal w
@@ -98,7 +105,8 @@ BEGIN
 END $$;
 
 /*
- * Cancels some children of a canceled job. Once the job has been deleted, it deletes some of their rows.
+ * The part of _check_job for a job that has ended. It cancels some children if the job was canceled. Once the job's journal
+ * has been deleted, it deletes some of their rows. Returns the next request, or NULL fields.
  *
  * Locks:     the cursors and rows of the children that it cancels, or the rows that it deletes.
  * Bounds:    1,000 children.
@@ -107,14 +115,14 @@ CREATE OR REPLACE FUNCTION queen._release_children(r_check queen.job_checks) RET
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     r_check.due_at := clock_timestamp();
-    IF (CASE WHEN r_check.cancels THEN queen._cancel_children(r_check) END) THEN
+    IF (CASE WHEN r_check.cancels THEN queen._cancel_children(r_check.partition_id, r_check."offset") END) THEN
         RETURN r_check;
     END IF;
     -- A signal may have committed after the job's deletion.
     PERFORM queen._forget_references_to(ARRAY[r_check.partition_id], ARRAY[r_check."offset"]);
     IF EXISTS (SELECT FROM queen.job_journal e WHERE e.partition_id = r_check.partition_id AND e."offset" = r_check."offset"
         AND e.kind IN ('spawn', 'rewind')) THEN
-        RETURN NULL;
+        RETURN NULL; -- the journal still exists, and keeps its children
     ELSIF EXISTS (
         SELECT FROM queen.job_checks x
         WHERE x.partition_id = r_check.partition_id AND x."offset" = r_check."offset" AND x.item > 0 AND x.cancels) THEN

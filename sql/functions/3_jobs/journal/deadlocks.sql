@@ -37,6 +37,7 @@ BEGIN
         WITH RECURSIVE waiting (partition_id, at, is_start) AS (
             SELECT r_check.watched_id, r_check.watched_offset, false
             UNION
+            -- Add the parents that wait, without a timeout, for a child that this job holds up. own is the parent's own check.
             SELECT own.watched_id, own.watched_offset,
                 (parent.partition_id, parent."offset") = (r_check.partition_id, r_check."offset")
             FROM waiting job

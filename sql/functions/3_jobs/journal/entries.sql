@@ -55,8 +55,9 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
 $$;
 
 /*
- * Returns the call_number of a new entry of a kind. If p_call is 0, the entry follows all others. What was sent is no call, so it
- * shares the number of the last one. A patch shares that of the call before p_call.
+ * Returns the call_number of a new entry. p_call is the worker's count of the function's calls, or 0 if the caller has none,
+ * and then the entry follows all others. A signal or a value of the mailbox is no call, so it shares the number of the last
+ * one. A patch shares that of the call before p_call.
  *
  * Raises:    QN400 for an invalid p_call.
  */

@@ -31,7 +31,8 @@ LANGUAGE sql STABLE AS $$
 $$;
 
 /*
- * Cancels or deletes some forgotten children, and returns the next request, or NULL fields.
+ * Does the next piece of work for the forgotten spawns of a job. For the first spawn that has any, it cancels some children,
+ * or deletes some rows if all children have ended. Returns the next request, or NULL fields if no forgotten spawn is left.
  *
  * Locks:     each forgotten spawn, because a worker that has lost its lease may be adding a chunk; then as _cancel_children or
  *            _delete_spawn_step.
@@ -40,43 +41,44 @@ $$;
 CREATE OR REPLACE FUNCTION queen._check_rewind(r_check queen.job_checks) RETURNS queen.job_checks
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r_spawn queen.job_checks := r_check;
-    v_waits boolean := false;
+    v_spawn text;
+    v_awaits_children boolean := false;
 BEGIN
-    FOR r_spawn.name IN SELECT s.name FROM queen._forgotten_spawns(r_check.partition_id, r_check."offset") s LOOP
+    FOR v_spawn IN SELECT s.name FROM queen._forgotten_spawns(r_check.partition_id, r_check."offset") s LOOP
         PERFORM FROM queen.job_spawns s
-        WHERE s.partition_id = r_check.partition_id AND s."offset" = r_check."offset" AND s.name = r_spawn.name FOR UPDATE;
-        IF queen._cancel_children(r_spawn) THEN
-            NULL;
-        ELSIF NOT queen._has_spawn_ended(r_spawn) THEN
-            v_waits := true;
+        WHERE s.partition_id = r_check.partition_id AND s."offset" = r_check."offset" AND s.name = v_spawn COLLATE "C" FOR UPDATE;
+        IF queen._cancel_children(r_check.partition_id, r_check."offset", v_spawn) THEN
+            NULL; -- more may be left to cancel
+        ELSIF NOT queen._has_spawn_ended(r_check.partition_id, r_check."offset", v_spawn) THEN
+            v_awaits_children := true;
             CONTINUE;
-        ELSIF queen._delete_spawn_step(r_spawn) THEN
-            INSERT INTO queen.job_checks (partition_id, "offset") VALUES (r_check.partition_id, r_check."offset"); -- it wakes the job
+        ELSIF queen._delete_spawn_step(r_check.partition_id, r_check."offset", v_spawn) THEN
+            -- The spawn is gone, so the check of the job can wake it.
+            INSERT INTO queen.job_checks (partition_id, "offset") VALUES (r_check.partition_id, r_check."offset");
         END IF;
         r_check.due_at := clock_timestamp();
         RETURN r_check;
     END LOOP;
-    RETURN CASE WHEN v_waits THEN r_check END;
+    RETURN CASE WHEN v_awaits_children THEN r_check END;
 END $$;
 
--- Reports whether the children of the spawn k.name have ended. A cancellation or redrive that has not been checked can undo that.
-CREATE OR REPLACE FUNCTION queen._has_spawn_ended(r_check queen.job_checks) RETURNS boolean
+-- Reports whether all children of a spawn have ended. A cancellation or redrive that has not been checked can undo that.
+CREATE OR REPLACE FUNCTION queen._has_spawn_ended(p_partition_id uuid, p_offset bigint, p_name text) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    RETURN (SELECT c.unfinished = 0 FROM queen._child_counts(r_check.partition_id, r_check."offset", r_check.name) c) AND NOT EXISTS (
+    RETURN (SELECT c.unfinished = 0 FROM queen._child_counts(p_partition_id, p_offset, p_name) c) AND NOT EXISTS (
         SELECT FROM queen.job_checks x
-        WHERE x.partition_id = r_check.partition_id AND x."offset" = r_check."offset" AND x.name = r_check.name
+        WHERE x.partition_id = p_partition_id AND x."offset" = p_offset AND x.name = p_name COLLATE "C"
           AND (x.item > 0 AND (x.cancels OR x.redriven)) IS TRUE);
 END $$;
 
 /*
- * Deletes rows of the spawn k.name, and reports whether none is left. The dead letters of its children stay caught.
+ * Deletes rows of a spawn, and reports whether none is left. The dead letters of its children stay caught.
  *
  * Locks:     those rows; the dead letters SKIP LOCKED.
  * Bounds:    1,000 children.
  */
-CREATE OR REPLACE FUNCTION queen._delete_spawn_step(r_check queen.job_checks) RETURNS boolean
+CREATE OR REPLACE FUNCTION queen._delete_spawn_step(p_partition_id uuid, p_offset bigint, p_name text) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_items integer[];
@@ -84,7 +86,7 @@ BEGIN
     WITH children AS (
         DELETE FROM queen.job_children c WHERE c.ctid = ANY (ARRAY(
             SELECT x.ctid FROM queen.job_children x
-            WHERE x.partition_id = r_check.partition_id AND x."offset" = r_check."offset" AND x.name = r_check.name
+            WHERE x.partition_id = p_partition_id AND x."offset" = p_offset AND x.name = p_name COLLATE "C"
             ORDER BY x.item LIMIT 1000))
         RETURNING c.item, c.key
     ), keys AS (
@@ -93,8 +95,8 @@ BEGIN
     SELECT coalesce(array_agg(c.item), '{}') INTO v_items FROM children c;
     WITH watches AS (
         DELETE FROM queen.job_checks d
-        WHERE d.partition_id = r_check.partition_id AND d."offset" = r_check."offset"
-          AND d.name = r_check.name AND d.item = ANY (v_items)
+        WHERE d.partition_id = p_partition_id AND d."offset" = p_offset
+          AND d.name = p_name COLLATE "C" AND d.item = ANY (v_items)
         RETURNING d.watched_id, d.watched_offset
     )
     UPDATE queen.log_dlq d SET caught = true
@@ -107,9 +109,9 @@ BEGIN
         RETURN false;
     END IF;
     DELETE FROM queen.job_child_counts c
-    WHERE c.partition_id = r_check.partition_id AND c."offset" = r_check."offset" AND c.name = r_check.name;
+    WHERE c.partition_id = p_partition_id AND c."offset" = p_offset AND c.name = p_name COLLATE "C";
     DELETE FROM queen.job_spawns s
-    WHERE s.partition_id = r_check.partition_id AND s."offset" = r_check."offset" AND s.name = r_check.name;
+    WHERE s.partition_id = p_partition_id AND s."offset" = p_offset AND s.name = p_name COLLATE "C";
     RETURN true;
 END $$;
 
@@ -141,24 +143,21 @@ END $$;
  */
 CREATE OR REPLACE FUNCTION queen._free_spawn_name(r_job queen._held_job, p_name text) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
-DECLARE
-    r_check queen.job_checks;
 BEGIN
     PERFORM pg_advisory_xact_lock(queen._lock_id('job_checks'));
     DELETE FROM queen.job_journal e
     WHERE e.partition_id = r_job.journal_id AND e."offset" = r_job.journal_offset
-      AND e.kind = 'rewind' AND e.name = p_name COLLATE "C"
-    RETURNING e.partition_id, e."offset", e.name INTO r_check.partition_id, r_check."offset", r_check.name;
+      AND e.kind = 'rewind' AND e.name = p_name COLLATE "C";
     IF NOT FOUND THEN
         RETURN;
     END IF;
     LOOP
-        EXIT WHEN NOT queen._cancel_children(r_check);
+        EXIT WHEN NOT queen._cancel_children(r_job.journal_id, r_job.journal_offset, p_name);
     END LOOP;
     PERFORM queen._run_check(x) FROM queen.job_checks x
-    WHERE x.partition_id = r_check.partition_id AND x."offset" = r_check."offset"
-      AND x.name = r_check.name AND (x.item > 0 AND x.cancels) IS TRUE;
+    WHERE x.partition_id = r_job.journal_id AND x."offset" = r_job.journal_offset
+      AND x.name = p_name COLLATE "C" AND (x.item > 0 AND x.cancels) IS TRUE;
     LOOP
-        EXIT WHEN queen._delete_spawn_step(r_check);
+        EXIT WHEN queen._delete_spawn_step(r_job.journal_id, r_job.journal_offset, p_name);
     END LOOP;
 END $$;

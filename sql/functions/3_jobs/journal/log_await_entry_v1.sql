@@ -29,6 +29,7 @@ DECLARE
     v_is_new boolean;
     v_uses_mailbox boolean := p_kind IN ('mailbox_wait', 'mailbox_close');
 BEGIN
+    -- Describe the wait as it would begin now.
     r_wait.kind := p_kind;
     r_wait.name := p_name;
     r_wait.number := p_number;
@@ -46,18 +47,21 @@ BEGIN
     ELSIF v_uses_mailbox THEN
         PERFORM queen._begin_mailbox_call(r_job, r_wait);
     END IF;
-    -- Each further wait for a signal returns its value again, so that counts toward the size of the journal.
+
+    -- Add it unless an earlier run has, and lock the stored entry. Each further wait for a signal returns the signal's value
+    -- again, so that counts toward the size of the journal.
     v_is_new := queen._add_entry(r_job.journal_id, r_job.journal_offset, r_wait,
         CASE WHEN p_kind = 'signal_wait' AND p_number > 0 THEN (
-        SELECT coalesce(max(queen._value_bytes(s.value, s.encrypted)), 0)
-        FROM queen._entry(r_job.journal_id, r_job.journal_offset, 'signal', p_name, 0) s)
+            SELECT coalesce(max(queen._value_bytes(s.value, s.encrypted)), 0)
+            FROM queen._entry(r_job.journal_id, r_job.journal_offset, 'signal', p_name, 0) s)
         ELSE 0 END, p_call);
     SELECT * INTO r_wait FROM queen.job_journal e
     WHERE e.partition_id = r_job.journal_id AND e."offset" = r_job.journal_offset
       AND e.kind = p_kind COLLATE "C" AND e.name = p_name COLLATE "C"
       AND e.number = p_number
     FOR UPDATE;
-    -- A canceled job stops at this call, so it leaves the values to its hook.
+
+    -- Record its end if that has come. A canceled job stops at this call, so it leaves the mailbox's values to its hook.
     IF r_wait.state = 'waiting' AND NOT (v_uses_mailbox AND r_job.canceled) THEN
         r_wait := queen._current_wait(r_wait);
         IF r_wait.kind = 'child_wait' AND r_wait.state = 'completed' THEN
@@ -85,7 +89,8 @@ BEGIN
             WHEN queen._inline_bytes(r_wait) IS NULL THEN queen._entry_document(r_wait) ELSE queen._document_with_outputs(r_wait) END,
         'canceled', r_job.canceled, 'lastAttempt', queen._is_last_attempt(r_job),
         'postponeMs', CASE WHEN r_wait.state = 'waiting'
-        THEN greatest(ceil(1000 * least(date_part('epoch', r_wait.until - clock_timestamp()), 365 * 86400)), 1)::bigint ELSE 0 END);
+            THEN greatest(ceil(1000 * least(date_part('epoch', r_wait.until - clock_timestamp()), 365 * 86400)), 1)::bigint
+            ELSE 0 END);
 END $$;
 COMMENT ON FUNCTION queen.log_await_entry_v1(uuid, bigint, text, text, text, integer, bigint, timestamptz, text, uuid, integer) IS
 'Returns how a sleep or a wait for a signal, a value or children has ended, or else the milliseconds for which to postpone the leased job. '

@@ -1,6 +1,7 @@
 /*
- * Returns the entries that a run of a job replays, and removes the marks of the previous run. From now on the job cannot expire,
- * whatever postpones it.
+ * Returns the entries that a run of a job replays, and removes the marks that log_reopen_entry_v1 has set in the previous
+ * run. With p_step, it returns only that step, and leaves the marks. From now on the job cannot expire, whatever postpones
+ * it.
  *
  * Locks:     _journal_lock in shared mode (see _leased_job), the job's expiry and the marked entries; then the entries of
  *            forgotten spawns, or with p_step the job's cursor or open message. Waits at most 5 s for each.
@@ -23,12 +24,13 @@ DECLARE
     v_id_hash bigint;
     r_entry queen.job_journal;
     v_bytes bigint;
-    v_free_bytes bigint := 8388608;
-    v_entries json[] := '{}';
-    v_retrying json[];
+    v_free_bytes bigint := 8388608; -- for the outputs of children
+    v_ended json[] := '{}';
+    v_unfinished json[];
     v_emitted text[];
     v_postpone_ms integer := 0;
 BEGIN
+    -- Remove the job's expiry, and the marks.
     DELETE FROM queen.log_cancellations x
     WHERE x.partition_id = p_partition_id AND x."offset" = p_offset AND x.consumer_group = queen._expiry_group();
     UPDATE queen.job_journal e SET reopened = false
@@ -53,27 +55,27 @@ BEGIN
         LOOP
             v_bytes := CASE WHEN r_entry.kind = 'child_wait' THEN queen._inline_bytes(r_entry) END;
             IF r_entry.state IN ('retrying', 'waiting', 'started') THEN -- the run needs their numbers
-                v_retrying := array_append(v_retrying, queen._entry_document(r_entry));
+                v_unfinished := array_append(v_unfinished, queen._entry_document(r_entry));
             ELSIF r_entry.kind = 'mailbox_close' THEN
-                v_entries := array_append(v_entries, queen._document_with_values(r_entry));
+                v_ended := array_append(v_ended, queen._document_with_values(r_entry));
             ELSIF v_bytes <= v_free_bytes THEN
                 v_free_bytes := v_free_bytes - v_bytes;
-                v_entries := array_append(v_entries, queen._document_with_outputs(r_entry));
+                v_ended := array_append(v_ended, queen._document_with_outputs(r_entry));
             ELSE
-                v_entries := array_append(v_entries, queen._entry_document(r_entry));
+                v_ended := array_append(v_ended, queen._entry_document(r_entry));
             END IF;
         END LOOP;
     ELSE
-        v_entries := ARRAY(
+        v_ended := ARRAY(
             SELECT queen._entry_document(e) FROM queen._entry(r_job.journal_id, r_job.journal_offset, 'step', p_step, 0) e
             WHERE e.state IN ('completed', 'failed'));
         -- The step's own transaction must not do this: it would conflict with the renewals of the lease.
-        PERFORM queen._reset_attempts(r_job) WHERE cardinality(v_entries) > 0;
+        PERFORM queen._reset_attempts(r_job) WHERE cardinality(v_ended) > 0;
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN json_build_object('journalId', queen._hash_uuid(concat_ws('/', r_job.journal_id, r_job.journal_offset, v_id_hash,
             queen._latest_rewind(p_partition_id, p_offset))),
-        'entries', v_entries, 'retrying', v_retrying, 'emitted', v_emitted, 'postponeMs', v_postpone_ms,
+        'entries', v_ended, 'retrying', v_unfinished, 'emitted', v_emitted, 'postponeMs', v_postpone_ms,
         'canceled', r_job.canceled, 'lastAttempt', queen._is_last_attempt(r_job));
 END $$;
 COMMENT ON FUNCTION queen.log_open_journal_v1(uuid, bigint, text, text, text, uuid) IS

@@ -37,7 +37,7 @@ BEGIN
         r_entry.error_type := nullif(left(p_error_type, 255), '');
     END IF;
     r_entry := queen._store_step(r_job, r_entry, p_call);
-    IF r_entry.name IS NULL THEN
+    IF r_entry.name IS NULL THEN -- nothing was stored, because the step has ended before
         v_earlier := queen._entry_document(queen._ended_step(r_job, p_name));
     END IF;
     IF r_entry.state IS DISTINCT FROM 'retrying' THEN

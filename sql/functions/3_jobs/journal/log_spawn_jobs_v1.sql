@@ -1,9 +1,13 @@
 /*
- * Enqueues a chunk of a job's children for a server, after p_position items of the same lease. p_items identifies each job, and
- * p_keyed tells whether by keyed hashes. That must stay the same for a whole spawn, even if the queue's encryption changes.
- * p_keyless_items is the same as if no job had a partition key; see _item_identities.
- * p_payloads, p_options, p_sealed and p_producer_sub are as in log_enqueue_v2, except that an option generatedId marks a job
- * whose id is unique already.
+ * Enqueues a chunk of a job's children for a server. spawns.sql and spawn_items.sql have its parts.
+ *
+ * - p_position is the number of items that the same lease has sent before, and p_last completes the spawn.
+ * - p_items has a text that identifies each job, and p_keyless_items the same as if no job had a partition key; see
+ *   _item_identities.
+ * - p_keyed tells whether those texts are keyed hashes. That must stay the same for a whole spawn, even if the queue's
+ *   encryption changes.
+ * - p_payloads, p_options, p_sealed and p_producer_sub are as in log_enqueue_v2, except that an option generatedId marks a
+ *   job whose id is unique already.
  *
  * Locks:     _journal_lock in shared mode (see _leased_job); those of _free_spawn_name if the spawn was forgotten; the spawn
  *            and its items; then the children's unique keys, timers and partitions.
@@ -51,13 +55,14 @@ BEGIN
     r_job := queen._leased_job(p_partition_id, p_offset, p_lease_id, p_group, p_tenant_id);
     r_spawn := queen._lock_spawn(r_job, p_name, p_queue, p_keyed IS TRUE, p_call);
     IF r_spawn.name IS NULL OR p_position < r_spawn.items THEN
-        v_jobs := NULL; -- the request has been repeated
+        NULL; -- the spawn is complete or has this chunk, so the request has been repeated
     ELSIF (p_position = r_spawn.items) IS NOT TRUE THEN
         PERFORM queen._raise('QN400',
             format('position must be %s, the number of items that this lease has sent', r_spawn.items), 'position');
     ELSIF r_spawn.ignores_keys AND r_spawn.pass > 1 AND p_keyless_items IS NULL THEN
         PERFORM queen._raise('QN503', 'a newer server has begun this spawn, and only such a server can resume it');
     ELSE
+        -- Keep the jobs that no earlier pass has given a child, and number them anew.
         v_computes_keys := p_keyless_items <> p_items AND queen._job_rules(r_job.tenant_id, p_queue) ? 'needsPartition';
         v_jobs := queen._parse_jobs(p_payloads, queen._child_options(r_job, r_spawn, p_options),
             queen._own_rules(r_job.tenant_id, p_queue, p_options, p_definition => NULL), 1000);
@@ -66,12 +71,16 @@ BEGIN
         FOR i IN 1..coalesce(cardinality(v_jobs), 0) LOOP
             v_jobs[i].item := i;
         END LOOP;
+
+        -- Enqueue them.
         IF v_jobs IS NOT NULL THEN
             PERFORM queen._require_encrypted_children(r_job, r_spawn);
             v_stored := ARRAY(SELECT e FROM queen._store_jobs(r_job.tenant_id, p_queue, v_jobs, p_sealed IS TRUE, p_producer_sub,
                 p_finds_canceling => false, p_awaits_keys => true) e);
             PERFORM queen._watch_children(r_job, r_spawn, v_jobs, v_keys, v_stored);
         END IF;
+
+        -- Record how far the spawn has come.
         UPDATE queen.job_spawns x
         SET pass = r_spawn.pass, lease_id = p_lease_id, queue = p_queue, keyed = r_spawn.keyed,
             items = r_spawn.items + cardinality(p_items),

@@ -1,13 +1,16 @@
--- Stands for the partition of the delayed jobs, whose offset is their _job_hash.
+-- Returns the partition id under which the signals of delayed jobs are stored, and their timers are watched. In place of an
+-- offset, such a job has its _job_hash.
 CREATE OR REPLACE FUNCTION queen._timer_place() RETURNS uuid
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT '00000000-0000-0000-0000-000000000000'::uuid
 $$;
 
 /*
- * Returns the entry under which the signals of a job are stored, with only partition_id, offset and number. That is its
- * journal, if the job has a message. A timer that could not fire has the offset -1, like the others of its partition, so
- * the number tells their dead letters apart.
+ * Returns where the signals of a job are stored, as an entry that has only partition_id, offset and number:
+ *
+ *   A job with a message            its journal, and the number 0
+ *   A delayed job or an arrival     _timer_place, its _job_hash, and the number 0
+ *   A timer that could not fire     the partition of its dead letter, the offset -1, and a hash of the dead letter's id
  *
  * Raises:    QN404 for a job that is not found.
  */

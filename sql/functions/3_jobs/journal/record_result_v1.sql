@@ -20,7 +20,7 @@ DECLARE
     v_timeout text := queen._limit_lock_wait();
     r_job queen._held_job := queen._leased_job(p_partition_id, p_offset, p_lease_id, p_group, p_tenant_id => NULL);
 BEGIN
-    IF (queen._store_own_result(r_job, p_name, p_value, p_call => 0)).name IS NULL THEN
+    IF (queen._store_own_result(r_job, p_name, p_value, p_call => 0)).name IS NULL THEN -- nothing was stored
         PERFORM queen._refuse_recorded(r_job, p_name);
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);

@@ -2,8 +2,9 @@
 -- the same for its children.
 
 /*
- * Does what _check_child does, but first redrives the child if that is requested. It keeps watching an expired child, so that
- * retention leaves its payload for as long as the parent could be redriven.
+ * Runs the check of a child. It releases the child if that is shared and to be canceled, redrives it if that is requested,
+ * and then calls _check_child. It keeps watching an expired child, so that retention leaves its payload for as long as the
+ * parent could be redriven. Returns the next request, or NULL fields.
  *
  * Locks:     to redrive or cancel the child's job, those of _redrive_child or cancel_job_v2; then the counts of its spawn,
  *            and the child.
@@ -14,22 +15,26 @@ DECLARE
     r_next queen.job_checks;
     r_child queen.job_children;
     r_status queen.job_row_v2;
+    v_must_retry_redrive boolean;
 BEGIN
     IF (CASE WHEN r_check.cancels THEN queen._release_shared(r_check) END) THEN
         RETURN NULL;
     END IF;
-    r_check.redriven := CASE WHEN r_check.redrives AND NOT r_check.cancels THEN NOT queen._redrive_child(r_check) ELSE false END;
-    r_check.redrives := nullif(r_check.redriven, false);
-    IF NOT r_check.redriven THEN
+    v_must_retry_redrive := CASE WHEN r_check.redrives AND NOT r_check.cancels THEN NOT queen._redrive_child(r_check) ELSE false END;
+    r_check.redriven := v_must_retry_redrive; -- so that the parent's wait does not end meanwhile
+    r_check.redrives := nullif(v_must_retry_redrive, false);
+    IF NOT v_must_retry_redrive THEN
         r_next := queen._check_child(r_check);
         IF r_next.due_at IS NOT NULL THEN
             RETURN r_next;
         END IF;
         r_check.due_at := now() + interval '1 day';
     END IF;
+
+    -- The child has ended. Watch it only if its redrive is still to come, or if it has expired and its parent may be redriven.
     SELECT * INTO r_child FROM queen.job_children x
     WHERE x.partition_id = r_check.partition_id AND x."offset" = r_check."offset" AND x.name = r_check.name AND x.item = r_check.item;
-    IF r_check.redriven OR (CASE WHEN r_child.state = 'canceled' AND r_child.error IS NOT NULL -- only an expiry leaves an error
+    IF v_must_retry_redrive OR (CASE WHEN r_child.state = 'canceled' AND r_child.error IS NOT NULL -- only an expiry leaves an error
         THEN (queen._latest_status(r_check.partition_id, r_check."offset")).state NOT IN ('completed', 'canceled') END) THEN
         r_status := (SELECT queen._job_status(o.tenant_id, r_child.reference, p_group => NULL)
             FROM queen._journal_owner(r_check.partition_id, r_check."offset") o);
@@ -37,7 +42,7 @@ BEGIN
     r_check.cancels := false;
     r_check.watched_id := r_status.partition_id;
     r_check.watched_offset := r_status."offset";
-    RETURN CASE WHEN r_check.redriven OR r_status.expired THEN r_check END;
+    RETURN CASE WHEN v_must_retry_redrive OR r_status.expired THEN r_check END;
 END $$;
 
 /*

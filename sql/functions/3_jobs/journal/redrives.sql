@@ -9,25 +9,29 @@
 CREATE OR REPLACE FUNCTION queen._entries_to_forget(p_partition_id uuid, p_offset bigint, p_from_step text) RETURNS queen.job_journal[]
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    v_from integer; -- the call, as _rewind_order counts
-    v_position integer; -- for signals, which count by their arrival
+    v_from_call integer; -- as _rewind_order counts
+    v_from_position integer; -- for signals, which count by their arrival
     v_since timestamptz; -- for a step that has committed by itself, and so has no position
 BEGIN
     IF p_from_step IS NOT NULL THEN
         SELECT min(queen._rewind_order(e)) FILTER (WHERE e.position > 0), min(e.position) FILTER (WHERE e.position > 0),
             min(e.created_at) FILTER (WHERE e.position = 0)
-        INTO v_from, v_position, v_since FROM queen.job_journal e
+        INTO v_from_call, v_from_position, v_since FROM queen.job_journal e
         WHERE e.partition_id = p_partition_id AND e."offset" = p_offset AND e.name = p_from_step COLLATE "C"
           AND NOT queen._is_sent(e.kind) AND e.kind NOT IN ('rewind', 'mailbox_end');
-        IF v_from IS NULL AND v_since IS NULL THEN
+        IF v_from_call IS NULL AND v_since IS NULL THEN
             PERFORM queen._raise('QN400', format('the job has no step, wait or spawn %s', to_json(left(p_from_step, 255))), 'fromStep');
         END IF;
     END IF;
     RETURN ARRAY(
         -- Only the keys, because a whole row would fetch its value.
         WITH entries AS MATERIALIZED (
-            SELECT x.kind, x.name, x.number, x.state, (x.reopened OR x.state = 'retrying' OR x.kind = 'mailbox_end' OR x.created_at >= v_since
-                OR CASE WHEN x.kind = 'signal' THEN x.position >= v_position ELSE queen._rewind_order(x) >= v_from END
+            SELECT x.kind, x.name, x.number, x.state, (
+                -- Every redrive forgets these.
+                x.reopened OR x.state = 'retrying' OR x.kind = 'mailbox_end'
+                -- The others apply only to a rewind, because their bounds are NULL otherwise.
+                OR x.created_at >= v_since
+                OR CASE WHEN x.kind = 'signal' THEN x.position >= v_from_position ELSE queen._rewind_order(x) >= v_from_call END
                 OR x.kind = 'step' AND x.state = 'started' AND p_from_step IS NOT NULL
                 OR x.kind = 'signal' AND x.name = p_from_step COLLATE "C") IS TRUE AS is_forgotten
             FROM queen.job_journal x

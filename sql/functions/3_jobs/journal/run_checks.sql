@@ -1,6 +1,6 @@
 -- The parts of log_check_jobs_step_v1. README.md describes the kinds of checks, and what their name and item mean.
 
--- Returns when the first check is due, or NULL.
+-- Returns when the first check is due, or NULL. The checks of jobs (item 0) and of children have separate indexes.
 CREATE OR REPLACE FUNCTION queen._next_check_at() RETURNS timestamptz
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
@@ -16,18 +16,21 @@ LANGUAGE sql STABLE AS $$
 $$;
 
 /*
- * Runs due checks, and returns their number. Jobs have their own share, so that a signal need not wait for the children of
- * another job, nor for a bulk cancellation. Jobs and cancellations come last, because they lock cursors. With p_separately, a check
- * that fails is delayed, and the others continue.
+ * Runs due checks, and returns their number. Children, jobs and cancellations each have their own share of rows and 250 ms,
+ * so that a signal need not wait for the children of another job, nor for a bulk cancellation. Jobs and cancellations come
+ * last, because they lock cursors.
+ *
+ * With p_separately, each check has a subtransaction, so one that fails is delayed, and the others continue.
  */
 CREATE OR REPLACE FUNCTION queen._run_checks(p_max_rows integer, p_separately boolean) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_now timestamptz := clock_timestamp();
-    v_until timestamptz := v_now + interval '250 ms';
-    v_cancels_until timestamptz;
+    v_children_until timestamptz := v_now + interval '250 ms';
+    v_jobs_until timestamptz := v_now + interval '500 ms';
+    v_cancels_until timestamptz; -- set at the first cancellation, after which only cancellations follow
     r_check queen.job_checks;
-    v_parents queen._journal_key[];
+    v_parents queen._journal_key[]; -- of the checked children
     v_count integer := 0;
 BEGIN
     -- A loop, so that it can stop at the time limit.
@@ -45,12 +48,11 @@ BEGIN
             v_cancels_until := coalesce(v_cancels_until, clock_timestamp() + interval '250 ms');
         END IF;
         CONTINUE WHEN v_count > 0
-            AND clock_timestamp() > coalesce(v_cancels_until,
-                v_until + CASE WHEN r_check.item = 0 THEN interval '250 ms' ELSE '0' END);
+            AND clock_timestamp() > coalesce(v_cancels_until, CASE WHEN r_check.item = 0 THEN v_jobs_until ELSE v_children_until END);
         v_count := v_count + 1;
-        v_parents := CASE WHEN r_check.item > 0
-            THEN array_append(v_parents, ROW(r_check.partition_id, r_check."offset")::queen._journal_key)
-            ELSE v_parents END;
+        IF r_check.item > 0 THEN
+            v_parents := array_append(v_parents, ROW(r_check.partition_id, r_check."offset")::queen._journal_key);
+        END IF;
         IF NOT p_separately THEN
             PERFORM queen._run_check(r_check);
             CONTINUE;
@@ -71,7 +73,7 @@ BEGIN
                 FOR UPDATE SKIP LOCKED));
         END;
     END LOOP;
-    -- A later transaction takes these, when a parent's worker can see the results that this one has copied.
+    -- Request the checks of the parents. A later transaction runs them, when their workers can see the copied results.
     INSERT INTO queen.job_checks (partition_id, "offset") SELECT DISTINCT p.partition_id, p."offset" FROM unnest(v_parents) p;
     INSERT INTO queen.job_checks (partition_id, "offset", name)
     SELECT p.partition_id, p."offset", 'rewind' FROM (SELECT DISTINCT * FROM unnest(v_parents)) p
@@ -79,12 +81,13 @@ BEGIN
     RETURN v_count;
 END $$;
 
--- Replaces all requests for the job or child of k with the next one, if that is needed.
+-- Runs the check of one job or child. It replaces all requests for that check with the next one, if that is needed.
 CREATE OR REPLACE FUNCTION queen._run_check(r_check queen.job_checks) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_timers text[]; -- those of the duplicates of a child
+    v_timers text[]; -- the timers of a child's duplicates; see shared_children.sql
 BEGIN
+    -- Delete the requests, and merge them into r_check. A change that the check then cannot see leaves a new one.
     WITH taken AS (
         DELETE FROM queen.job_checks d WHERE d.ctid = ANY (ARRAY(
             SELECT x.ctid FROM queen.job_checks x
@@ -100,13 +103,17 @@ BEGIN
         PERFORM queen._share_child(r_check, t.reference) FROM unnest(v_timers) t (reference);
         r_check.timer_reference := NULL;
     END IF;
+
+    -- A check that is to be repeated waits for as long as it has existed, so its delay doubles. It can choose another time.
     r_check.redriven := false;
     r_check.due_at := clock_timestamp() + least(greatest(clock_timestamp() - r_check.since, '20 ms'), '1 hour');
-    r_check := CASE WHEN r_check.item > 0 THEN queen._follow_child(r_check)
+    r_check := CASE
+        WHEN r_check.item > 0 THEN queen._follow_child(r_check)
         WHEN r_check.name = 'on_cancel' THEN queen._check_cancellation(r_check)
         WHEN r_check.name = 'rewind' THEN queen._check_rewind(r_check)
         WHEN r_check.name = 'locked_cursor' THEN queen._check_locked_cursor(r_check)
-        WHEN r_check.timer_reference IS NULL THEN queen._check_job(r_check) ELSE queen._check_early_signals(r_check) END;
+        WHEN r_check.timer_reference IS NOT NULL THEN queen._check_early_signals(r_check)
+        ELSE queen._check_job(r_check) END;
     IF r_check.due_at IS NOT NULL THEN
         INSERT INTO queen.job_checks SELECT r_check.*;
     END IF;

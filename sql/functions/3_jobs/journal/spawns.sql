@@ -9,11 +9,12 @@
 CREATE OR REPLACE FUNCTION queen._child_options(r_job queen._held_job, r_spawn queen.job_spawns, p_options jsonb) RETURNS jsonb
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    v_scope text := (
+    v_spawn_identity text := (
         SELECT concat_ws('/', e.partition_id, e."offset", extract(epoch FROM e.created_at), to_json(e.name))
         FROM queen._entry(r_spawn.partition_id, r_spawn."offset", 'spawn', r_spawn.name, 0) e);
     r_parent record;
 BEGIN
+    -- Find the parent's reference, and its priority unless the children's queue is ordered.
     SELECT queen._encode_reference(q.name, p.name, queen._id_at(p.id, p.log_start, r_job."offset"), r_job."offset",
         p_deliver_at => NULL) AS reference,
         (SELECT nullif(m.headers[queen._frame_position(m, r_job."offset")]::json ->> 'regent-priority', 'normal')
@@ -27,7 +28,9 @@ BEGIN
             'headers', coalesce(nullif(option.value -> 'headers', 'null'), '{}')
                 || jsonb_build_object('regent-parent', CASE WHEN length(r_parent.reference) <= 2000 THEN r_parent.reference END),
             'transactionId', CASE WHEN NOT option.value ? 'generatedId'
-                THEN left(given.id, 100) || '@' || left(replace(queen._hash_uuid(v_scope || given.id)::text, '-', ''), 20) END,
+                THEN left(given.id, 100) || '@'
+                    || left(replace(queen._hash_uuid(v_spawn_identity || given.id)::text, '-', ''), 20) END,
+            -- A child with a priority or a key of its own does not inherit one.
             'priority', CASE WHEN r_parent.priority IN ('high', 'low')
                 AND coalesce(option.value ->> 'priority', option.value #>> '{headers,regent-priority}',
                 nullif(option.value ->> 'partition', 'Default')) IS NULL THEN r_parent.priority END))
@@ -66,7 +69,7 @@ BEGIN
         RETURN NULL;
     ELSIF r_spawn.keyed <> p_keyed AND r_spawn.children > 0 THEN
         PERFORM queen._raise('QN409', 'the encryption of the children''s queue has changed during their spawn', 'p_keyed');
-    ELSIF r_spawn.lease_id <> r_job.lease_id THEN
+    ELSIF r_spawn.lease_id <> r_job.lease_id THEN -- a new lease sends all items again
         r_spawn.pass := r_spawn.pass + 1;
         r_spawn.items := 0;
     END IF;
@@ -94,6 +97,7 @@ LANGUAGE sql STABLE AS $$
     WITH RECURSIVE above (partition_id, at) AS (
         SELECT p_partition_id, p_offset
         UNION
+        -- The check of a child or hook leads to its parent's journal, and the parent's own check watches its current message.
         SELECT own.watched_id, own.watched_offset FROM above a
         CROSS JOIN LATERAL (
             SELECT k.partition_id, k."offset" FROM queen.job_checks k
@@ -131,24 +135,26 @@ CREATE OR REPLACE FUNCTION queen._watch_children(r_job queen._held_job,
     p_stored queen.enqueued_job_v2[]) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r_queue record;
+    r_child_queue record;
     v_is_blocked boolean;
 BEGIN
-    SELECT q.id, q.ordered INTO r_queue FROM queen._named_queue(r_job.tenant_id, r_spawn.queue) q;
+    SELECT q.id, q.ordered INTO r_child_queue FROM queen._named_queue(r_job.tenant_id, r_spawn.queue) q;
+    -- A delayed child has no offset (at) yet, so its timer is watched instead.
     WITH children AS MATERIALIZED (
         SELECT r_spawn.children + job.item + 1 AS item, job.key, job.reference, job.duplicate,
             job.due_at, parsed.partition, parsed.transaction_id,
             coalesce((original.status)."offset", parsed."offset") AS at,
             coalesce((original.status).partition_id,
-                (SELECT p.id FROM queen._named_partition(r_queue.id, parsed.partition) p)) AS partition_id
+                (SELECT p.id FROM queen._named_partition(r_child_queue.id, parsed.partition) p)) AS partition_id
         FROM (
             SELECT (u.e).item, (u.e).reference, (u.e).duplicate, u.key,
                 least((u.job).expires_at, (u.job).deliver_at + interval '1 minute') AS due_at
             FROM (SELECT unnest(p_stored) AS e, unnest(p_keys) AS key, unnest(p_jobs) AS job) u
         ) job
         CROSS JOIN LATERAL queen._parse_reference(job.reference) parsed
-        CROSS JOIN LATERAL (SELECT CASE WHEN job.duplicate THEN queen._job_status(r_job.tenant_id, job.reference,
-            p_group => NULL) END OFFSET 0) original (status)
+        CROSS JOIN LATERAL (
+            SELECT CASE WHEN job.duplicate THEN queen._job_status(r_job.tenant_id, job.reference, p_group => NULL) END
+            OFFSET 0) original (status)
     ), listed AS (
         INSERT INTO queen.job_children (partition_id, "offset", key, item, follows, name, reference)
         SELECT r_spawn.partition_id, r_spawn."offset", child.key, child.item, NOT child.duplicate, r_spawn.name, child.reference
@@ -163,14 +169,15 @@ BEGIN
     ), above AS MATERIALIZED (
         SELECT * FROM queen._ancestors(r_job.partition_id, r_job."offset")
     )
-    SELECT bool_or(child.at = ancestor.at OR r_queue.ordered AND (child.at < ancestor.at) IS NOT TRUE) INTO v_is_blocked
+    -- A child could never run if it is one of its ancestors, or follows one in an ordered partition.
+    SELECT bool_or(child.at = ancestor.at OR r_child_queue.ordered AND (child.at < ancestor.at) IS NOT TRUE) INTO v_is_blocked
     FROM children child JOIN above ancestor ON ancestor.partition_id = child.partition_id;
-    IF v_is_blocked OR queen._ancestor_has_key(r_job, r_queue.id, p_jobs) THEN
+    IF v_is_blocked OR queen._ancestor_has_key(r_job, r_child_queue.id, p_jobs) THEN
         PERFORM queen._raise('QN400',
             format('a child of spawn %s has the task and key of its parent or another ancestor, so it could never run',
             to_json(r_spawn.name)), 'jobs');
     END IF;
-    -- This one is for the parent's cancellation. It is due at once, because one may have committed that could not see it.
+    -- Watch the parent, for its cancellation. The check is due at once, because one may have committed that could not see it.
     INSERT INTO queen.job_checks (partition_id, "offset", watched_id, watched_offset)
     SELECT r_spawn.partition_id, r_spawn."offset", r_job.partition_id, r_job."offset"
     WHERE NOT EXISTS (SELECT FROM queen._watchers(r_job.partition_id, r_job."offset", r_job."offset") w WHERE w.name = '');

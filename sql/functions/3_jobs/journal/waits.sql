@@ -74,7 +74,8 @@ BEGIN
     RETURN r_wait;
 END $$;
 
--- Returns the latest wait that an unfinished job has begun and not seen end, or NULL fields. Changed code can leave earlier ones.
+-- Returns the latest wait that an unfinished job has begun and that has not ended, or NULL fields. A job can have earlier
+-- ones if its code has changed.
 CREATE OR REPLACE FUNCTION queen._awaiting(r_status queen.job_row_v2) RETURNS queen.job_journal
 LANGUAGE plpgsql STABLE AS $$
 BEGIN

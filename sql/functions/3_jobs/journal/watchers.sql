@@ -1,6 +1,7 @@
 -- What other folders call when a message or timer changes that may have a journal, or that a check may watch.
 
--- Returns the checks that watch a range of offsets, except those that wait for a redrive. The function is inlined.
+-- Returns the checks that watch a range of offsets. It leaves out those of dead letters, which only a redrive makes due. The
+-- function is inlined.
 CREATE OR REPLACE FUNCTION queen._watchers(p_partition_id uuid, p_first bigint, p_last bigint) RETURNS SETOF queen.job_checks
 LANGUAGE sql STABLE AS $$
     SELECT * FROM queen.job_checks k
@@ -70,9 +71,8 @@ BEGIN
 END $$;
 
 /*
- * Prepares for the redrive of dead letters to the given messages. A child is unfinished again, and a parent is watched again,
- * so that its cancellation reaches its children. So is the job of a hook. Another queue begins to look for journals
- * and emitted values.
+ * Prepares for the redrive of the dead letters p_ids to the messages at the given places. A child is unfinished again, and a
+ * parent is watched again, so that its cancellation reaches its children. So is the job of a hook.
  *
  * Locks:     the caller holds the dead letters. As _forget_entries; that queue, SKIP LOCKED, because it precedes them in the lock order.
  */
@@ -82,13 +82,15 @@ DECLARE
     v_has_journals boolean;
     v_has_emitted boolean;
 BEGIN
-    -- The hook of a job that is redriven only to be canceled must see its failures.
+    -- Forget the marked entries, unless the job is redriven only to be canceled, because its hook must see them.
     PERFORM queen._forget_failures(ARRAY(
         SELECT redrive.id FROM unnest(p_ids, p_partition_ids, p_offsets) redrive (id, partition_id, at)
         CROSS JOIN LATERAL (SELECT x.partition_id, x.consumer_group FROM queen.log_dlq x WHERE x.id = redrive.id OFFSET 0) letter
         WHERE queen._continues_job(letter.partition_id, letter.consumer_group) AND (
             SELECT true FROM queen.log_cancellations x
             WHERE x.partition_id = redrive.partition_id AND x."offset" = redrive.at LIMIT 1) IS NULL));
+
+    -- Watch the new message: for the parent of a child, for the canceled job of a hook, and for the job itself if it has spawns.
     INSERT INTO queen.job_checks (partition_id, "offset", name, item, redriven, watched_id, watched_offset)
     SELECT request.*, redrive.partition_id, redrive.at FROM unnest(p_ids, p_partition_ids, p_offsets) redrive (id, partition_id, at)
     CROSS JOIN LATERAL (
@@ -103,11 +105,15 @@ BEGIN
         FROM queen._journal_of(letter.partition_id, letter."offset") journal
         WHERE (SELECT true FROM queen.job_spawns s WHERE s.partition_id = journal.partition_id
             AND s."offset" = journal."offset" LIMIT 1)) request;
+
+    -- The dead letter of a timer has kept its signals under the offset -1; see _signal_place.
     PERFORM queen._move_signals(ROW(letter.partition_id, -1), hashtext(redrive.id::text COLLATE "C"),
         ROW(redrive.partition_id, redrive.at), 0)
     FROM unnest(p_ids, p_partition_ids, p_offsets) redrive (id, partition_id, at)
     CROSS JOIN LATERAL (
         SELECT x.partition_id FROM queen.log_dlq x WHERE x.id = redrive.id AND (x."offset" < 0) IS TRUE OFFSET 0) letter;
+
+    -- Let the destination's queue look for journals and emitted values if that of a dead letter does.
     SELECT bool_or(origins.has_journals), bool_or(origins.has_emitted) INTO v_has_journals, v_has_emitted
     FROM unnest(p_ids) redrive (id)
     CROSS JOIN LATERAL (SELECT y.queue_id FROM queen.log_dlq y WHERE y.id = redrive.id OFFSET 0) letter
@@ -121,8 +127,10 @@ BEGIN
 END $$;
 
 /*
- * The part of _forget_references for journals. Checks then delete the rows of their children, and notice deleted children.
- * Returns the number of rows.
+ * Deletes the journals of deleted messages for _forget_references, and returns the number of rows that it has changed. The
+ * arrays have a partition and a range of offsets in each element, with NULL for no bound.
+ *
+ * It leaves the rows of their children to checks, and makes the checks due that watch those messages.
  *
  * Locks:     the entries and the checks, SKIP LOCKED; on a full disk, as _forget_children.
  */
@@ -137,9 +145,10 @@ BEGIN
         FROM unnest(p_ids, p_from, p_below) u (id, first, below)
     ), entries AS (
         DELETE FROM queen.job_journal d WHERE d.ctid = ANY (ARRAY(
-            SELECT l.ctid FROM span u CROSS JOIN LATERAL (
+            SELECT l.ctid FROM span CROSS JOIN LATERAL (
                 SELECT x.ctid FROM queen.job_journal x
-                WHERE x.partition_id = u.id AND x."offset" >= u.first AND x."offset" < u.below AND NOT queen._job_goes_on(u.id, x."offset")
+                WHERE x.partition_id = span.id AND x."offset" >= span.first AND x."offset" < span.below
+                  AND NOT queen._job_goes_on(span.id, x."offset")
                 FOR UPDATE SKIP LOCKED) l
             LIMIT p_max))
         RETURNING d.partition_id, d."offset", d.kind, d.name, d.kind = 'child_wait' AND NOT d.reopened AS has_waited
@@ -149,9 +158,10 @@ BEGIN
         array_agg(ROW(e.partition_id, e."offset")::queen._journal_key) FILTER (WHERE e.has_waited) AS waiters,
         array_agg(e.name) FILTER (WHERE e.has_waited) AS waits,
         ARRAY(
-            SELECT l.ctid FROM span u CROSS JOIN LATERAL (
+            SELECT l.ctid FROM span CROSS JOIN LATERAL (
                 SELECT x.ctid FROM queen.job_checks x
-                WHERE x.watched_id = u.id AND x.watched_offset >= u.first AND x.watched_offset < u.below AND isfinite(x.due_at)
+                WHERE x.watched_id = span.id AND x.watched_offset >= span.first
+                  AND x.watched_offset < span.below AND isfinite(x.due_at)
                 FOR UPDATE SKIP LOCKED) l
             LIMIT p_max) AS watchers
     INTO r_deleted FROM entries e;
@@ -159,6 +169,7 @@ BEGIN
         RETURN r_deleted.entries;
     END IF;
     BEGIN
+        -- A parent that has waited for its children, and has not failed with them, has caught their failures.
         PERFORM queen._record_caught(w.partition_id, w."offset", r_deleted.waits[w.ordinality])
         FROM unnest(r_deleted.waiters) WITH ORDINALITY w;
         INSERT INTO queen.job_checks (partition_id, "offset") SELECT p.partition_id, p."offset" FROM unnest(r_deleted.parents) p;
