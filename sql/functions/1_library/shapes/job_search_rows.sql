@@ -14,7 +14,7 @@ CREATE OR REPLACE VIEW queen._job_filter AS
 SELECT
     NULL::uuid AS tenant_id,
     NULL::text AS queue,
-    NULL::text AS django_task,
+    NULL::text AS django_task, -- the dotted path that the payload must name
     NULL::text AS consumer_group,
     NULL::text AS partition,
     NULL::text[] AS states,
@@ -23,16 +23,16 @@ SELECT
     NULL::jsonb AS payload_match,
     NULL::timestamptz AS from_at,
     NULL::timestamptz AS to_at,
-    NULL::timestamptz AS arrived_before,
-    NULL::text AS purpose, -- list, count or change
+    NULL::timestamptz AS arrived_before, -- when a bulk action began; it leaves later jobs alone
+    NULL::text AS purpose, -- list, count (the dry run of an action), change (its step) or export
     NULL::boolean AS reads_payloads, -- the filter or the caller does, so their size counts against the budget
     NULL::integer AS max_jobs,
     NULL::integer AS budget, -- examining one job costs about 1
-    NULL::timestamptz AS as_of,
+    NULL::timestamptz AS as_of, -- the time at which leases and back-offs are judged
     NULL::boolean AS follows_timers, -- a job whose timer has fired since arrived_before still counts as scheduled
     NULL::boolean AS only_tasks,
-    NULL::boolean AS postponed, -- selects among the retrying jobs, which in states include the postponed ones
-    NULL::boolean AS is_strict,
+    NULL::boolean AS postponed, -- in states, retrying includes the postponed jobs; true keeps only those, and false only the others
+    NULL::boolean AS is_strict, -- see _parse_job_filter
     NULL::jsonb AS parameters, -- see payload_filter.sql
     NULL::boolean AS returns_payloads,
     NULL::boolean AS includes_caught, -- in a redrive; see caught_children.sql
@@ -62,18 +62,18 @@ WHERE false;
 -- What a step of a bulk action has done. It has dealt with the first runs, and leaves the others to the next step.
 CREATE OR REPLACE VIEW queen._job_changes AS
 SELECT
-    NULL::integer AS runs,
-    NULL::bigint AS changed,
-    NULL::bigint AS canceling,
-    NULL::bigint AS kept,
-    NULL::text AS reason
+    NULL::integer AS runs, -- how many it has dealt with
+    NULL::bigint AS changed, -- jobs
+    NULL::bigint AS canceling, -- those of the changed jobs that have not ended yet
+    NULL::bigint AS kept, -- jobs that it could not change
+    NULL::text AS reason -- for one of those
 WHERE false;
 
 -- A job, or the rest of a sequence of jobs; see newest_marks.sql. Marks compare by their first five columns, the position.
 CREATE OR REPLACE VIEW queen._job_mark AS
 SELECT
     NULL::boolean AS is_stored, -- false for a dead letter whose message is deleted
-    NULL::timestamptz AS stamp,
+    NULL::timestamptz AS stamp, -- the time by which the list is sorted
     NULL::uuid AS id, -- of the partition, the timer's message or the dead letter
     NULL::bigint AS at,
     NULL::text AS consumer_group,
@@ -83,7 +83,7 @@ SELECT
     NULL::uuid AS partition_id,
     NULL::text AS timer_key,
     NULL::text AS state,
-    NULL::integer AS batch
+    NULL::integer AS batch -- how many rows its last expansion could read; see expand_marks.sql
 WHERE false;
 
 -- What takes the place of a mark, and the part of the budget that finding it has used.

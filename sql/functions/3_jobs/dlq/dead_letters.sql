@@ -1,4 +1,5 @@
--- Returns a dead letter of a tenant's live queues. Lookups, because a join could reach it through its partition. The function is inlined.
+-- Returns a dead letter of a tenant's live queues. It uses lookups, because a join could reach it through its partition. The
+-- function is inlined.
 CREATE OR REPLACE FUNCTION queen._dead_letter(p_tenant_id uuid, p_id uuid) RETURNS SETOF queen.dead_letter_row
 LANGUAGE sql STABLE AS $$
     SELECT d.id, d.transaction_id, d.partition_id, q.name, p.name, d.consumer_group, d.error, d.retry_count, d.payload,

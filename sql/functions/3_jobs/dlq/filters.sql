@@ -15,9 +15,14 @@ LANGUAGE sql IMMUTABLE AS $$
         p_signature)::queen._dead_letter_filter
 $$;
 
--- Returns the dead letters that match all non-NULL filters. The function is inlined. p_scope is the result of _dead_letter_scope;
--- callers pass it as a variable to a custom plan, which leaves one branch of each CASE. A message that has failed again after a
--- redrive also matches its first id. Without a scope, the caller must leave out the queues of other tenants, and deleted ones.
+/*
+ * Returns the dead letters that match all non-NULL filters. A message that has failed again after a redrive also matches its
+ * first id. The function is inlined.
+ *
+ * p_scope is the result of _dead_letter_scope, and the column scope is the indexed column that equals it. Callers pass it as
+ * a variable to a custom plan, which leaves one branch of each CASE. Without a scope, the caller must leave out the queues
+ * of other tenants, and deleted ones.
+ */
 CREATE OR REPLACE FUNCTION queen._filtered_dead_letters(
     p_scope uuid,
     p_consumer_group text,

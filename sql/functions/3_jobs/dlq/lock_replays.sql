@@ -8,20 +8,20 @@ RETURNS queen._replay[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_replay queen._replay;
-    r_checked queen._replay; -- the last whose group was checked, with the error
+    r_checked queen._replay; -- the last replay for which _only_group_error was called, with that error
     v_replays queen._replay[] := '{}';
 BEGIN
     FOR r_replay IN
         SELECT given.item, given.id, given.partition_id, (SELECT p.name FROM queen.log_partitions p WHERE p.id = given.partition_id),
-            letter.consumer_group, letter.transaction_id, letter.failed_at, letter.only_group,
-            letter.unique_key, letter.error, NULL, NULL, NULL, NULL
+            letter.consumer_group, letter.transaction_id, letter.failed_at, letter.only_group, letter.unique_key, letter.error,
+            NULL AS code, NULL AS result, NULL AS message_id, NULL AS "offset"
         FROM unnest(p_ids, p_partition_ids) WITH ORDINALITY given (id, partition_id, item)
         LEFT JOIN LATERAL (
             SELECT x.consumer_group, x.transaction_id, x.failed_at, queen._only_group(x, p_only_group) AS only_group,
                 queen._unique_key(x.headers) AS unique_key, queen._letter_error(x, p_needs_envelope) AS error
             FROM queen.log_dlq x WHERE x.id = given.id FOR UPDATE SKIP LOCKED) letter ON true
     LOOP
-        IF r_replay.failed_at IS NULL THEN
+        IF r_replay.failed_at IS NULL THEN -- the dead letter is locked or gone
             SELECT coalesce(letter.consumer_group, ''), coalesce(letter.transaction_id, ''), coalesce(letter.failed_at, 'epoch'),
                 CASE WHEN letter.id IS NULL THEN 'gone' ELSE 'busy' END,
                 CASE WHEN letter.id IS NOT NULL THEN 'another session holds the dead letter; try again' END

@@ -1,8 +1,11 @@
 /*
- * Appends dead letters to partitions of one queue with transaction ids dlq:<id>, and deletes exactly those that were
- * stored. p_partition_ids has an element for each. Keys, headers, trace ids, producers and encryption
- * envelopes are preserved. In an encrypted queue, p_sealed_payload replaces a plaintext payload. Results follow the order
- * of p_ids; a row that was moved or deleted concurrently is reported as gone, and one whose unique key is held as a duplicate.
+ * Appends dead letters to partitions of one queue with transaction ids dlq:<id>, and deletes exactly those that were stored.
+ * p_partition_ids has an element for each. Keys, headers, trace ids, producers and encryption envelopes are preserved. In an
+ * encrypted queue, p_sealed_payload replaces a plaintext payload. Results follow the order of p_ids; a row that was moved or
+ * deleted concurrently is reported as gone, and one whose unique key is held as a duplicate.
+ *
+ * Each dead letter becomes a replay without a result. Each rule then gives a result to the replays that it keeps back, and
+ * the others are pushed.
  *
  * Locks:     the caller must have locked the partition rows in an earlier statement. Then as _lock_replays and
  *            _reserve_replay_keys.
@@ -13,10 +16,10 @@ CREATE OR REPLACE FUNCTION queen._move_dead_letters(
     r_queue queen.queues,
     p_ids uuid[],
     p_partition_ids uuid[],
-    p_only_group boolean,
+    p_only_group boolean, -- each message goes only to the group that failed
     p_sealed_payload text,
-    p_by_id boolean DEFAULT false, -- see _keep_outdated
-    p_include_caught boolean DEFAULT false,
+    p_by_id boolean DEFAULT false, -- an operator has chosen each dead letter, so fewer rules keep one back
+    p_include_caught boolean DEFAULT false, -- see caught_children.sql
     p_from_step text DEFAULT NULL -- to which the caller will rewind the jobs; see needs_rewind.sql
 ) RETURNS SETOF queen.replay_row
 LANGUAGE plpgsql VOLATILE AS $$

@@ -14,8 +14,9 @@ LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_error text := queen._readable_error(r_letter.error) COLLATE "C";
     v_names_remedy boolean := v_error COLLATE "C" ~ 'a redrive needs (from_step|[fF]romStep)';
+    -- The error may come from a failure that the journal has recorded.
     v_may_be_recorded boolean := v_error COLLATE "C" ~ '^(<encrypted>|[A-Za-z_.]*(StepFailed|ChildFailed|SignalTimeout|ChildTimeout): )';
-    v_is_own boolean;
+    v_is_own boolean; -- the dead letter is of the task's group, so the journal is its own
     r_journal queen._journal_key;
     r_counts record;
 BEGIN

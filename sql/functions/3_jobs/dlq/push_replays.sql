@@ -13,9 +13,9 @@ DECLARE
     v_tids tid[];
     v_rows queen.push_row[];
     r_items record;
-    r_row queen.push_row;
+    r_pushed queen.push_row;
     r_replay queen._replay;
-    i integer;
+    v_index integer;
 BEGIN
     SELECT array_agg(CASE WHEN p_sealed_payload IS NOT NULL AND NOT queen._are_envelopes(ARRAY[d.payload])
             THEN p_sealed_payload ELSE d.payload END) AS payloads,
@@ -37,20 +37,21 @@ BEGIN
         p_message_ids => NULL, p_headers => r_items.headers);
     PERFORM queen._restrict_to_group(x.partition_id, v_group, min(x.base_offset), max(x.base_offset + x.frames - 1))
     FROM unnest(v_rows) x WHERE v_group IS NOT NULL AND x.status = 'queued' GROUP BY x.partition_id;
-    FOREACH r_row IN ARRAY v_rows LOOP
-        FOR k IN 0..coalesce(cardinality(r_row.items), r_row.frames) - 1 LOOP
-            i := v_groups[r_row.grp + 1].first_item + coalesce(r_row.items[k + 1], r_row.first_item + k);
-            r_replay := p_replays[i];
-            IF r_row.status = 'queued' THEN
+    -- Copy the result of each message to its replay.
+    FOREACH r_pushed IN ARRAY v_rows LOOP
+        FOR v_frame IN 0..coalesce(cardinality(r_pushed.items), r_pushed.frames) - 1 LOOP
+            v_index := v_groups[r_pushed.grp + 1].first_item + coalesce(r_pushed.items[v_frame + 1], r_pushed.first_item + v_frame);
+            r_replay := p_replays[v_index];
+            IF r_pushed.status = 'queued' THEN
                 r_replay.result := 'moved';
-                r_replay.message_id := queen._frame_id(r_row.id_base, k);
-                r_replay."offset" := r_row.base_offset + k;
+                r_replay.message_id := queen._frame_id(r_pushed.id_base, v_frame);
+                r_replay."offset" := r_pushed.base_offset + v_frame;
             ELSE
                 r_replay.result := 'duplicate';
-                r_replay."offset" := r_row.item_offsets[k + 1];
+                r_replay."offset" := r_pushed.item_offsets[v_frame + 1];
                 r_replay.error := 'the partition already has a message with this transactionId; the dead letter is kept';
             END IF;
-            p_replays[i] := r_replay;
+            p_replays[v_index] := r_replay;
         END LOOP;
     END LOOP;
     RETURN p_replays;

@@ -92,9 +92,10 @@ DECLARE
     v_ids uuid[];
     v_destinations uuid[];
     v_queue_ids uuid[];
-    v_moved uuid[];
+    v_handled uuid[];
 BEGIN
-    -- A loop, because _same_or_pooled can create a partition that only a later statement sees.
+    -- Lock the destinations. A locked one gets no queue id. A loop, because _same_or_pooled can create a partition that only a
+    -- later statement sees.
     FOR r_batch IN
         SELECT u.partition_id, array_agg(u.id ORDER BY u.ord) AS ids
         FROM unnest(p_ids, p_partition_ids) WITH ORDINALITY u (id, partition_id, ord)
@@ -106,6 +107,8 @@ BEGIN
         v_destinations := v_destinations || array_fill(r_batch.partition_id, ARRAY[cardinality(r_batch.ids)]);
         v_queue_ids := v_queue_ids || array_fill(v_queue_id, ARRAY[cardinality(r_batch.ids)]);
     END LOOP;
+
+    -- Move the dead letters of each queue.
     FOR r_batch IN
         SELECT (SELECT q FROM queen.queues q WHERE q.id = u.queue_id) AS queue, array_agg(u.id ORDER BY u.ord) AS ids,
             array_agg(u.destination ORDER BY u.ord) AS destinations
@@ -115,8 +118,10 @@ BEGIN
         RETURN QUERY
         SELECT * FROM queen._move_dead_letters(r_batch.queue, r_batch.ids, r_batch.destinations, p_only_group,
             p_sealed_payload => NULL);
-        v_moved := v_moved || r_batch.ids;
+        v_handled := v_handled || r_batch.ids;
     END LOOP;
+
+    -- Give the reason for each of the others, or in a dry run predict the result of all.
     RETURN QUERY
     SELECT given.id, verdict.result, coalesce(letter.queue, ''), coalesce(letter.partition, ''),
            coalesce(letter.consumer_group, ''), coalesce(letter.transaction_id, ''), coalesce(letter.failed_at, 'epoch'),
@@ -125,7 +130,7 @@ BEGIN
            CASE verdict.result WHEN 'failed' THEN coalesce(letter.rewind_error, letter.replay_error)
                WHEN 'caught' THEN letter.caught_error
                WHEN 'busy' THEN 'another session holds the partition; try again' END
-    FROM (SELECT unnest(p_ids) EXCEPT SELECT unnest(v_moved)) given (id)
+    FROM (SELECT unnest(p_ids) EXCEPT SELECT unnest(v_handled)) given (id)
     LEFT JOIN LATERAL (
         SELECT l.id, q.name AS queue, p.name AS partition, l.consumer_group, l.transaction_id, l.failed_at,
                queen._caught_error(l) AS caught_error,

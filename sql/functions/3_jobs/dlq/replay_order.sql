@@ -55,14 +55,14 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._keep_outdated(r_queue queen.queues, p_replays queen._replay[], p_by_id boolean) RETURNS queen._replay[]
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    r_replay record;
+    r_request record;
     v_partition_id uuid;
     v_newest bigint;
 BEGIN
     IF NOT queen._has_one_run_per(r_queue.tenant_id, r_queue.name) THEN
         RETURN p_replays;
     END IF;
-    FOR r_replay IN
+    FOR r_request IN
         SELECT replay.item, replay.partition_id, letter.requested,
             min(letter.requested) OVER (PARTITION BY replay.partition_id) AS oldest
         FROM unnest(p_replays) replay CROSS JOIN LATERAL (
@@ -73,17 +73,17 @@ BEGIN
           AND NOT queen._is_default_or_spread(replay.partition)
         ORDER BY replay.partition_id, replay.item
     LOOP
-        IF r_replay.partition_id IS DISTINCT FROM v_partition_id THEN
-            v_partition_id := r_replay.partition_id;
-            v_newest := queen._newest_request(r_replay.partition_id, r_replay.oldest, p_or_completed => NOT p_by_id);
+        IF r_request.partition_id IS DISTINCT FROM v_partition_id THEN
+            v_partition_id := r_request.partition_id;
+            v_newest := queen._newest_request(r_request.partition_id, r_request.oldest, p_or_completed => NOT p_by_id);
         END IF;
-        IF r_replay.requested < v_newest THEN
-            p_replays[r_replay.item].result := 'duplicate';
-            p_replays[r_replay.item].error :=
+        IF r_request.requested < v_newest THEN
+            p_replays[r_request.item].result := 'duplicate';
+            p_replays[r_request.item].error :=
                 'its task has one_run_per, and a newer job of its key has replaced it; the dead letter is kept. '
                 'To run it anyway, redrive it by its id when that job has ended';
         END IF;
-        v_newest := greatest(v_newest, r_replay.requested);
+        v_newest := greatest(v_newest, r_request.requested);
     END LOOP;
     RETURN p_replays;
 END $$;

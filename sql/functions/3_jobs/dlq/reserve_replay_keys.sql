@@ -1,8 +1,10 @@
 /*
  * Reserves the unique keys of the replays that have no result yet, and returns all replays. One whose key is held, or goes
  * to an earlier one, becomes a duplicate. If another transaction has one of the keys, all that have a key become busy.
- * With one_run_per, a replay takes a key as a new job would; see 3_jobs/jobs/outdated_keys.sql. If its partition has dead letters
- * with other keys, it also takes that of an earlier redrive, because a job between the two may follow in a later step.
+ *
+ * With one_run_per, a replay takes a key as a new job would; see 3_jobs/jobs/outdated_keys.sql. A partition is mixed if its
+ * dead letters have different keys. There a replay also takes the key from an earlier redrive, because a job with another
+ * key may have come between the two, and may follow in a later step.
  *
  * Locks:     the unique keys. The caller holds partitions, which follow them in the lock order, so it waits only 50 ms.
  * Bounds:    with one_run_per, 1,000 dead letters of each partition; more count as having other keys.
@@ -11,11 +13,12 @@ CREATE OR REPLACE FUNCTION queen._reserve_replay_keys(r_queue queen.queues, p_re
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_keys text[] := ARRAY(SELECT u.unique_key FROM unnest(p_replays) u WHERE u.result IS NULL AND u.unique_key IS NOT NULL);
-    v_held text[];
+    v_held text[]; -- the keys that unfinished jobs have
+    v_is_busy boolean;
     v_jobs queen._new_job[];
-    v_mixed text[]; -- those partitions
+    v_mixed text[]; -- the names of the mixed partitions
     v_item integer;
-    v_outdated text[];
+    v_outdated text[]; -- the references of the jobs that lose their keys
     r_replay queen._replay;
 BEGIN
     IF v_keys = '{}' THEN
@@ -35,21 +38,24 @@ BEGIN
             WHERE j.partition = ANY (v_mixed) AND (k.parts).partition = j.partition AND starts_with((k.parts).transaction_id, 'dlq:'));
     END IF;
     v_held := queen._try_reserve_keys(r_queue.tenant_id, r_queue.name, v_keys, queen._ended_references(r_queue, p_replays) || v_outdated);
+    v_is_busy := v_held IS NULL;
+    -- In a mixed partition, all replays with the same key run, and only the last takes it.
     FOR v_item IN
         SELECT unnest(trim_array(array_agg(j.item ORDER BY j.item), 1)) FROM unnest(v_jobs) j
         WHERE j.partition = ANY (v_mixed) AND j.unique_key <> ALL (v_held) GROUP BY j.partition, j.unique_key
     LOOP
         p_replays[v_item].unique_key := NULL;
     END LOOP;
+    -- Keep the dead letters that do not get their key.
     FOR r_replay IN
         SELECT (k.replay).* FROM (
             SELECT u AS replay, row_number() OVER (PARTITION BY u.unique_key COLLATE "C" ORDER BY u.item) AS turn
             FROM unnest(p_replays) u WHERE u.result IS NULL AND u.unique_key IS NOT NULL
         ) k
-        WHERE v_held IS NULL OR k.turn > 1 OR (k.replay).unique_key IN (SELECT unnest(v_held))
+        WHERE v_is_busy OR k.turn > 1 OR (k.replay).unique_key IN (SELECT unnest(v_held))
     LOOP
-        r_replay.result := CASE WHEN v_held IS NULL THEN 'busy' ELSE 'duplicate' END;
-        r_replay.error := CASE WHEN v_held IS NULL THEN 'another transaction is enqueuing unique jobs; try again'
+        r_replay.result := CASE WHEN v_is_busy THEN 'busy' ELSE 'duplicate' END;
+        r_replay.error := CASE WHEN v_is_busy THEN 'another transaction is enqueuing unique jobs; try again'
             ELSE format('an unfinished job has its unique key %s; the dead letter is kept', to_json(r_replay.unique_key)) END;
         p_replays[r_replay.item] := r_replay;
     END LOOP;

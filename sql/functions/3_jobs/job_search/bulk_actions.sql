@@ -34,6 +34,8 @@ BEGIN
     IF v_result IS NOT NULL THEN
         RETURN v_result;
     END IF;
+
+    -- Find the runs of this step. If more may follow, a position comes after them, which r_changes.runs does not count.
     IF p_action = 'cancel' AND p_after IS NULL AND 'pending' = ANY (r_filter.states) THEN
         PERFORM queen._move_filtered_arrivals(r_filter);
         r_filter.as_of := clock_timestamp();
@@ -50,6 +52,8 @@ BEGIN
     END IF;
     r_changes.runs := cardinality(v_runs) - (v_runs <> '{}' AND v_runs[cardinality(v_runs)].state IS NULL)::integer;
     v_postponed := ARRAY(SELECT queen._count_postponed(r_filter, run) FROM unnest(v_runs[:r_changes.runs]) run);
+
+    -- Preview or change them. A change can stop early, at a lock, and then lowers r_changes.runs.
     IF p_dry_run THEN
         r_preview := queen._preview_runs(p_action, r_filter, v_runs[:r_changes.runs]);
     ELSE
@@ -58,9 +62,11 @@ BEGIN
     IF r_changes.runs > 0 AND NOT p_dry_run THEN
         r_changes := queen._change_runs(p_action, r_filter, v_runs[:r_changes.runs]);
         IF v_runs[1].phase = 1 AND NOT queen._has_queue_or_timers(r_filter.tenant_id, r_filter.queue) THEN
-            v_runs := v_runs[:r_changes.runs]; -- the queue consisted of these timers, so another step would not find it
+            v_runs := v_runs[:r_changes.runs]; -- the queue consisted of these timers, so a further step would not find it
         END IF;
     END IF;
+
+    -- Report them by queue and state.
     SELECT json_build_object('matched', coalesce(sum(totals.jobs), 0), 'changed', coalesce(r_changes.changed, 0),
         'canceling', coalesce(r_changes.canceling, 0), 'kept', coalesce(r_changes.kept, 0), 'reason', r_changes.reason,
         'postponed', coalesce(sum(totals.postponed), 0),
@@ -130,6 +136,8 @@ BEGIN
     RETURN r_filter;
 END $$;
 
+-- Applies an action to runs that are all timers, or have the same queue and group. Its locks are those that _run_bulk_action
+-- lists.
 CREATE OR REPLACE FUNCTION queen._change_runs(p_action text, r_filter queen._job_filter, p_runs queen._job_run[])
 RETURNS queen._job_changes
 LANGUAGE plpgsql VOLATILE AS $$
@@ -144,9 +152,9 @@ BEGIN
         r_changes := queen._redrive_runs(r_filter, p_runs);
     ELSIF p_action = 'rerun' THEN
         r_changes := queen._rerun_runs(r_filter, p_runs);
-    ELSIF p_runs[1].phase = 1 THEN
+    ELSIF p_runs[1].phase = 1 THEN -- cancel scheduled jobs
         r_changes := queen._cancel_timer_runs(r_filter, p_runs);
-    ELSIF p_runs[1].phase = 3 THEN
+    ELSIF p_runs[1].phase = 3 THEN -- cancel dead letters
         r_changes := queen._cancel_letter_runs(r_filter, p_runs);
     ELSE
         -- _job_groups has chosen any other group because it reads the queue, and not through Kafka.

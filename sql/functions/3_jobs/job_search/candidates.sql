@@ -35,6 +35,7 @@ LANGUAGE sql STABLE AS $$
         coalesce(by_payload.cost, 0)
     FROM (
         SELECT p_high IS NOT NULL AND (
+            -- Some job can have a wanted state.
             'completed' = ANY (r_filter.states) AND r_cursor.committed >= r_head.log_start
             OR r_filter.states && '{pending,running,retrying}' AND (r_head.head_offset > coalesce(r_cursor.committed, -1)
                 OR (SELECT true FROM queen.log_open_messages m
@@ -46,6 +47,7 @@ LANGUAGE sql STABLE AS $$
                 OR (SELECT true FROM queen.log_outcomes o
                     WHERE o.partition_id = r_head.id AND o.consumer_group = p_group AND o.state <> 'completed' LIMIT 1))
         ) AND (
+            -- Some job can have a wanted error and time. In a large partition, finding that out would cost too much.
             r_filter.error IS NULL AND (r_head.head_stamp < r_filter.from_at) IS NOT TRUE
             OR r_head.head_offset - r_head.log_start >= 1000
             OR r_filter.error IS NOT NULL AND queen._has_tried(r_cursor) AND (r_head.head_offset > r_cursor.committed
@@ -71,13 +73,13 @@ $$;
 CREATE OR REPLACE FUNCTION queen._last_payload_candidate(r_filter queen._job_filter, r_head queen.partition_head, p_high bigint)
 RETURNS TABLE (at bigint, cost integer)
 LANGUAGE sql STABLE AS $$
-    SELECT greatest(s.at, CASE WHEN r_head.log_start > 0 OR r_head.removed_frames > 0 THEN (
+    SELECT greatest(newest_match.at, CASE WHEN r_head.log_start > 0 OR r_head.removed_frames > 0 THEN (
             -- A dead letter keeps its payload when its message is deleted.
             SELECT d."offset" FROM queen.log_dlq d
             WHERE d.partition_id = r_head.id
               AND d."offset" <= CASE WHEN r_head.removed_frames > 0 THEN p_high ELSE least(p_high, r_head.log_start - 1) END
             ORDER BY d."offset" DESC LIMIT 1) END),
-        s.cost
+        newest_match.cost
     FROM (SELECT) one
     LEFT JOIN LATERAL (
         SELECT CASE WHEN x.may_match THEN least(x.end_offset, p_high) END AS at, (x.n + least(x.bytes_so_far, 32768) / 500)::integer AS cost
@@ -93,5 +95,5 @@ LANGUAGE sql STABLE AS $$
             OFFSET 0
         ) x
         WHERE x.may_match OR x.base_offset = r_head.log_start LIMIT 1
-    ) s ON true
+    ) newest_match ON true
 $$;

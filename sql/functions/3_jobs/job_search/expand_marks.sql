@@ -1,6 +1,7 @@
 -- Each function here replaces a mark of newest_marks.sql by the next part of its sequence and a mark for the rest, and
 -- tells what that has cost. A part has the mark's batch of rows, which grows, so a search without a match needs few steps.
 
+-- Expands a mark of any kind but job or rest, with a batch that is at least twice its last, up to 2,000.
 CREATE OR REPLACE FUNCTION queen._expand_mark(r_filter queen._job_filter, r_mark queen._job_mark, r_start queen._job_mark)
 RETURNS queen._expansion
 LANGUAGE plpgsql STABLE AS $$
@@ -14,6 +15,7 @@ BEGIN
         ELSE queen._expand_letters(r_filter, r_mark) END;
 END $$;
 
+-- Returns a mark for the messages of each of the next partitions of a queue, and one for the remaining partitions.
 CREATE OR REPLACE FUNCTION queen._expand_partitions(r_filter queen._job_filter, r_mark queen._job_mark, r_start queen._job_mark)
 RETURNS queen._expansion
 LANGUAGE plpgsql STABLE AS $$
@@ -48,6 +50,7 @@ BEGIN
         ORDER BY p.last_write_at DESC, p.last_stamp DESC, p.id DESC LIMIT p_limit);
 END $$;
 
+-- Returns a mark for each matching job in the next window of a partition, and one for the older messages.
 CREATE OR REPLACE FUNCTION queen._expand_messages(r_filter queen._job_filter, r_mark queen._job_mark) RETURNS queen._expansion
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
@@ -82,6 +85,7 @@ BEGIN
     RETURN r_expansion;
 END $$;
 
+-- Returns a mark for each match among the next timers of a queue, and one for the older timers.
 CREATE OR REPLACE FUNCTION queen._expand_timers(r_filter queen._job_filter, r_mark queen._job_mark) RETURNS queen._expansion
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
@@ -109,6 +113,8 @@ BEGIN
     RETURN r_expansion;
 END $$;
 
+-- Returns a mark for each match among the next dead letters of a queue whose messages are deleted, and one for the older
+-- ones.
 CREATE OR REPLACE FUNCTION queen._expand_letters(r_filter queen._job_filter, r_mark queen._job_mark) RETURNS queen._expansion
 LANGUAGE plpgsql STABLE AS $$
 DECLARE

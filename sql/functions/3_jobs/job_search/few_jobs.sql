@@ -18,6 +18,7 @@ CREATE OR REPLACE FUNCTION queen._few_jobs(
     r_subscription queen.consumer_groups_metadata
 ) RETURNS TABLE (is_complete boolean, cost integer, jobs integer, offsets int8multirange[])
 LANGUAGE sql STABLE AS $$
+    -- The result is complete if there are at most 16 jobs, each occurs once and is ordinary, and none is canceled or has expired.
     SELECT count(*) <= 16 AND count(*) = count(DISTINCT job.at) AND bool_and(job.is_ordinary IS TRUE AND (
             SELECT true FROM queen.log_cancellations x
             WHERE x.partition_id = r_head.id AND x."offset" = job.at
@@ -82,17 +83,20 @@ LANGUAGE sql STABLE AS $$
     CROSS JOIN LATERAL (SELECT CASE WHEN 'pending' = ANY (p_states) THEN r_head.head_offset
         ELSE least(tried.last_retrying, r_head.head_offset) END) upto (last)
     CROSS JOIN LATERAL (
+        -- A row without an offset, which declines the partition.
         SELECT NULL::bigint AS at, NULL::text AS state, NULL::text AS error, NULL::boolean AS postponed
         WHERE upto.last - unread.first >= 16 OR r_cursor.lease_expires_at > r_filter.as_of OR r_filter.from_at > r_head.oldest_live_at
            OR (unread.first <= r_head.head_offset OR r_cursor.next_due IS NOT NULL)
                AND (SELECT p.restricted_to >= r_head.log_start FROM queen.log_partitions p WHERE p.id = r_head.id)
         UNION ALL
+        -- The open messages.
         SELECT m."offset", queen._open_state(m, r_filter.as_of), queen._open_error(m, r_filter.as_of),
             queen._is_postponed(m.due_at, m.leased_at, m.last_error_at, r_filter.as_of)
         FROM queen.log_open_messages m
         WHERE upto.last - unread.first < 16 AND r_cursor.next_due IS NOT NULL
           AND m.partition_id = r_head.id AND m.consumer_group = r_cursor.consumer_group AND m."offset" >= r_head.log_start
         UNION ALL
+        -- The messages above the cursor, from unread.first to upto.last.
         SELECT o.at, x.state, queen._cursor_error(r_cursor, o.at, x.state, r_filter.as_of),
             queen._is_postponed(r_cursor.retry_at, r_cursor.lease_acquired_at, r_cursor.last_error_at, r_filter.as_of)
         FROM (SELECT generate_series(unread.first, upto.last) WHERE upto.last - unread.first < 16) o (at)

@@ -1,6 +1,7 @@
 /*
- * Returns the first offset from p_low upward, or from p_high downward, that may have one of p_states, or NULL. It need
- * not have one, but those before it do not. Upward, p_states are all unfinished or all finished.
+ * Returns the first offset that may have one of p_states, or NULL. It begins at p_low if p_direction is 1, and at p_high if
+ * it is -1. The result need not have such a state, but the offsets before it do not. Upward, p_states are all unfinished or
+ * all finished.
  *
  * Bounds:    a few index lookups, or 20,000 open messages; examined is their number. As _first_canceling.
  */
@@ -25,6 +26,7 @@ BEGIN
             WHERE s.frames = 0), r_cursor.committed);
     END IF;
     IF p_direction = -1 AND p_states && '{pending,running,retrying}' THEN
+        -- Downward, for unfinished jobs: above the cursor, or else among the open messages, unless a finished match comes first.
         IF p_high > coalesce(r_cursor.committed, -1)
             AND ('pending' = ANY (p_states) OR num_nonnulls(r_cursor.attempt_offset, r_cursor.retry_at, r_cursor.last_error) > 0) THEN
             at := p_high;
@@ -47,7 +49,8 @@ BEGIN
             ) m;
         END IF;
     ELSIF p_direction = 1 AND p_states <@ '{pending,running,retrying}' THEN
-        -- An index of the leased messages would slow every pop down, so running jobs are found among the retrying ones.
+        -- Upward, for unfinished jobs: among the open messages, or else above the cursor. An index of the leased messages would
+        -- slow every pop down, so running jobs are found among the retrying ones.
         IF r_cursor.next_due IS NOT NULL AND p_low <= r_cursor.committed THEN
             SELECT m."offset", m.n INTO at, examined
             FROM (
@@ -65,10 +68,12 @@ BEGIN
         END IF;
         at := coalesce(at, greatest(p_low, r_cursor.committed + 1));
     ELSIF p_direction = 1 THEN
+        -- Upward, for finished jobs.
         at := queen._first_finished(p_states, r_head, r_cursor, p_low, p_high);
     ELSIF 'completed' = ANY (p_states) AND p_high BETWEEN r_head.log_start AND v_finished THEN
         at := p_high;
     ELSE
+        -- Downward, for finished jobs: the highest offset that any of the wanted states can have.
         at := greatest(
             CASE WHEN 'completed' = ANY (p_states) AND v_finished >= r_head.log_start AND v_finished < p_high THEN v_finished END,
             CASE WHEN 'dead_letter' = ANY (p_states) THEN (
@@ -88,6 +93,7 @@ BEGIN
              WHERE r_cursor.committed > p_high AND o.state <> 'completed' AND o."offset" > p_high));
     END IF;
     at := CASE WHEN at BETWEEN p_low AND p_high THEN at END;
+    -- A canceling job is listed as running, and can lie anywhere. Multiplying by the direction makes least choose the nearer.
     IF 'running' = ANY (p_states) AND at IS DISTINCT FROM (CASE p_direction WHEN 1 THEN p_low ELSE p_high END) THEN
         at := least(at * p_direction, queen._first_canceling(r_head, r_cursor, p_low, p_high, p_direction, p_now) * p_direction) * p_direction;
     END IF;

@@ -25,7 +25,7 @@ LANGUAGE sql STABLE AS $$
         WHEN NOT queen._is_default_or_spread(p_partition) THEN p_partition END
 $$;
 
--- A timer or an arrival has its priority in its headers, and a message in the name of its partition.
+-- Returns the priority of a job. A timer or an arrival has it in its headers, and a message in the name of its partition.
 CREATE OR REPLACE FUNCTION queen._job_priority(p_partition text, p_timer_headers text) RETURNS text
 LANGUAGE sql STABLE AS $$
     SELECT ('{normal,high,low}'::text[])[1 + CASE WHEN p_partition = 'Default' THEN queen._priority_base(p_timer_headers)

@@ -37,6 +37,8 @@ BEGIN
             PERFORM queen._check_name(p_filter ->> r_member.key, r_member.key);
         END IF;
     END LOOP;
+
+    -- Copy the members.
     r_filter.tenant_id := p_tenant_id;
     r_filter.is_strict := p_filter @> '{"strict": true}';
     r_filter.includes_caught := p_filter @> '{"includeCaught": true}';
@@ -47,7 +49,8 @@ BEGIN
     r_filter.consumer_group := p_filter ->> 'consumerGroup';
     r_filter.partition := p_filter ->> 'partition';
     r_filter.signature := p_filter ->> 'signature';
-    r_filter.error := coalesce(p_filter ->> 'error', left(r_filter.signature, 0));
+    -- The search reads errors only if error is not NULL, and every error contains the empty string.
+    r_filter.error := coalesce(p_filter ->> 'error', CASE WHEN r_filter.signature IS NOT NULL THEN '' END);
     r_filter.payload_text := p_filter ->> 'text';
     r_filter.payload_match := p_filter -> 'match';
     IF r_filter.is_strict AND r_filter.payload_match = '{}' THEN -- as from an empty form, it would select all jobs
@@ -57,15 +60,20 @@ BEGIN
     r_filter.from_at := queen._filter_time(p_filter, 'from');
     r_filter.to_at := queen._filter_time(p_filter, 'to');
     r_filter.as_of := clock_timestamp();
-    -- A timer belongs to all groups, so a filter for one group includes it only on request.
+
+    -- Decide the states. A timer belongs to all groups, so a filter for one group includes it only on request.
     r_filter.states := coalesce(queen._filter_states(p_filter ->> 'state'),
         CASE WHEN r_filter.consumer_group IS NULL THEN p_states ELSE array_remove(p_states, 'scheduled') END);
     IF r_filter.signature IS NOT NULL AND NOT p_filter ? 'state' THEN
         r_filter.states := ARRAY(SELECT unnest(r_filter.states) INTERSECT SELECT unnest('{retrying,dead_letter}'::text[]));
     END IF;
-    r_filter.postponed := CASE WHEN p_filter -> 'excludePostponed' = 'true' THEN false
+    -- true selects only postponed jobs among the retrying ones, false only the others, and NULL both.
+    r_filter.postponed := CASE
+        WHEN p_filter -> 'excludePostponed' = 'true' THEN false
         WHEN 'postponed' = ANY (r_filter.states) THEN CASE WHEN 'retrying' <> ALL (r_filter.states) THEN true END
         WHEN r_filter.is_strict AND (p_filter ? 'state' OR p_states = '{retrying}') THEN false END;
+
+    -- Check the combinations. p_states tells the action: only dead letters for a redrive, and only completed jobs for a rerun.
     IF r_filter.includes_caught AND p_states <> '{dead_letter}' THEN
         PERFORM queen._raise('QN400', 'includeCaught applies only to a redrive', 'includeCaught');
     ELSIF r_filter.from_step IS NOT NULL AND p_states <> '{dead_letter}' THEN
@@ -94,6 +102,7 @@ BEGIN
         r_filter.parameters :=
             nullif(coalesce(queen._defined_parameters(r_filter), '{}') || coalesce(r_filter.parameters, '{}'), '{}');
     END IF;
+    -- A task that is not the name of the queue is the dotted path of a Django task.
     r_filter.django_task := nullif(p_filter ->> 'task', r_filter.queue);
     r_filter.reads_payloads := queen._filters_payloads(r_filter);
     IF r_filter.is_strict THEN
@@ -113,6 +122,7 @@ BEGIN
     END IF;
 END $$;
 
+-- Returns a member of a filter as a time, or NULL if it is absent. Raises QN400 for any other text.
 CREATE OR REPLACE FUNCTION queen._filter_time(p_filter jsonb, p_member text) RETURNS timestamptz
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
@@ -122,7 +132,7 @@ EXCEPTION WHEN data_exception THEN
     RETURN NULL;
 END $$;
 
--- A timer creates its queue only when it fires.
+-- Reports whether a queue exists or has timers. A timer creates its queue only when it fires.
 CREATE OR REPLACE FUNCTION queen._has_queue_or_timers(p_tenant_id uuid, p_queue text) RETURNS boolean
 LANGUAGE plpgsql STABLE STRICT AS $$
 BEGIN

@@ -18,7 +18,7 @@ LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_group text := queen._group_or_default(p_group, p_queue, p_tenant_id);
-    v_phase integer := CASE WHEN p_state IN ('pending', 'running', 'retrying') THEN 2 ELSE 3 END;
+    v_phase integer := CASE WHEN p_state IN ('pending', 'running', 'retrying') THEN 2 ELSE 3 END; -- see _job_run
     r_filter queen._job_filter;
     r_after record;
     r_position queen._job_run := queen._job_position(v_phase, p_queue, v_group);

@@ -23,6 +23,7 @@ COMMENT ON FUNCTION queen.list_newest_jobs_v1(jsonb, integer, text, uuid) IS
 'Lists the jobs that search_jobs_v1 finds, in descending order of createdAt. Dead letters whose messages retention has '
 'deleted come last, the latest failure first. Pass the result''s next as p_after until it is null.';
 
+-- Implements list_newest_jobs_v1 for a parsed filter.
 CREATE OR REPLACE FUNCTION queen._newest_jobs(r_filter queen._job_filter, p_limit integer, p_after text) RETURNS json
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
@@ -30,8 +31,8 @@ DECLARE
     v_marks queen._job_mark[] := queen._first_marks(r_filter, r_start);
     v_jobs queen._job_mark[] := '{}';
     r_mark queen._job_mark;
-    v_taken integer;
-    v_new queen._job_mark[];
+    v_expanded integer;
+    v_new_marks queen._job_mark[];
     r_next queen._expansion;
 BEGIN
     r_filter.purpose := 'list';
@@ -48,20 +49,20 @@ BEGIN
         END IF;
         EXIT WHEN r_mark.kind = 'rest' OR r_filter.budget <= 0 AND queen._is_beyond(r_mark, r_start);
         r_filter.max_jobs := p_limit + 1 - cardinality(v_jobs);
-        v_taken := 0;
-        v_new := '{}';
+        v_expanded := 0;
+        v_new_marks := '{}';
         -- A round expands a share of the marks, so that sorting them afterward costs less than it did.
         FOREACH r_mark IN ARRAY v_marks[:1 + cardinality(v_marks) / 20] LOOP
-            EXIT WHEN r_mark.kind = 'rest' OR r_filter.budget <= 0 AND v_taken > 0;
-            v_taken := v_taken + 1;
+            EXIT WHEN r_mark.kind = 'rest' OR r_filter.budget <= 0 AND v_expanded > 0;
+            v_expanded := v_expanded + 1;
             r_next := CASE WHEN r_mark.kind = 'job' THEN ROW(ARRAY[r_mark], 0)::queen._expansion
                 ELSE queen._expand_mark(r_filter, r_mark, r_start) END;
-            v_new := v_new || r_next.marks;
+            v_new_marks := v_new_marks || r_next.marks;
             -- A page must first pass the partitions that were written after its start. If that used up its budget, a
             -- search would be quadratic in the keys. It adds to the budget instead, so that each page gets further.
             r_filter.budget := r_filter.budget + r_next.cost * CASE WHEN queen._is_beyond(r_mark, r_start) THEN -1 ELSE 2 END;
         END LOOP;
-        v_marks := queen._merge_marks(v_marks[v_taken + 1:] || v_new, r_start, r_filter.max_jobs);
+        v_marks := queen._merge_marks(v_marks[v_expanded + 1:] || v_new_marks, r_start, r_filter.max_jobs);
     END LOOP;
     RETURN json_build_object('jobs', queen._marked_jobs(r_filter, v_jobs), 'notes', queen._filter_notes(r_filter, v_jobs <> '{}'),
         'next', CASE WHEN r_mark.kind IS NOT NULL

@@ -1,6 +1,12 @@
 /*
- * Finds jobs by their id alone. No index has all ids, so it also asks each partition, with the cheapest way first. An id
- * that begins with a time was usually generated, so its search ends with the first way that finds a job.
+ * Finds jobs by their id alone. No index has all ids, so it also asks each partition, in up to three ways, the cheapest
+ * first:
+ *
+ *   index   looks in the deduplication index, the dead letters and the redrives.
+ *   time    reads up to 100 segments that were stored from the time in the id on, if it has one.
+ *   scan    reads up to 5,000 segments that the deduplication index no longer covers.
+ *
+ * An id that begins with a time was usually generated, so its search ends with the first way that finds a job.
  *
  * Isolation: any; all reads use one snapshot.
  * Bounds:    10,000 partitions of each queue, with the ids of 5,000 segments in each; stops after five seconds or at 20 jobs.
@@ -17,8 +23,9 @@ DECLARE
     v_hash bigint := hashtextextended(p_transaction_id COLLATE "C", 0);
     v_stop_at timestamptz := clock_timestamp() + interval '5 seconds';
     v_is_partial boolean := false;
-    v_found text[];
-    v_done uuid[] := '{}';
+    v_found text[]; -- references
+    v_done uuid[] := '{}'; -- the partitions in which a job has been found
+    v_way text;
     v_at bigint;
     r_candidate record;
 BEGIN
@@ -32,18 +39,18 @@ BEGIN
         RETURN json_build_object('references', v_found, 'partial', false, 'next', NULL); -- no stored job has its id
     END IF;
     <<ways>>
-    FOR v_way IN 1..3 LOOP
-        CONTINUE WHEN v_way = 2 AND v_time IS NULL;
+    FOREACH v_way IN ARRAY '{index,time,scan}'::text[] LOOP
+        CONTINUE WHEN v_way = 'time' AND v_time IS NULL;
         FOR r_candidate IN
             -- Most partitions of a queue with keys are small, and ruling them out here costs far less than a call.
             SELECT q.name AS queue, p.part, p.n, CASE
-                WHEN v_way = 1 AND (
+                WHEN v_way = 'index' AND (
                     (SELECT true FROM queen.log_dlq d
                      WHERE d.partition_id = (p.part).id AND hashtextextended(d.transaction_id, 0) = v_hash LIMIT 1)
                     OR (SELECT true FROM queen.log_redrives d WHERE d.origin_partition_id = (p.part).id AND d.origin_hash = v_hash LIMIT 1))
                 THEN true
-                WHEN v_way = 1 AND (p.part).settled AND (p.part).txns_start > (p.part).last_offset
-                    OR v_way > 1 AND (p.part).txns_start <= (p.part).log_start THEN false
+                WHEN v_way = 'index' AND (p.part).settled AND (p.part).txns_start > (p.part).last_offset
+                    OR v_way <> 'index' AND (p.part).txns_start <= (p.part).log_start THEN false
                 ELSE NOT (p.part).settled OR (p.part).last_offset - (p.part).log_start >= 100 OR (
                     SELECT true FROM queen.log_segments s
                     CROSS JOIN LATERAL queen._offsets_of_id(s.base_offset, s.end_offset, s.id_base,
@@ -54,6 +61,7 @@ BEGIN
                 SELECT x.id, x.name FROM queen.queues x
                 WHERE x.tenant_id = v_tenant AND x.deleted_at IS NULL AND (p_queue IS NULL OR x.name = p_queue)
                 ORDER BY x.records_completions DESC, x.name OFFSET 0) q
+            -- The partitions that were written last, and in a larger queue also those that were written first after the id's time.
             CROSS JOIN LATERAL (
                 (SELECT x AS part, row_number() OVER (ORDER BY x.last_write_at DESC) AS n FROM queen.log_partitions x WHERE x.queue_id = q.id
                  ORDER BY x.last_write_at DESC LIMIT c_partitions)
@@ -69,14 +77,14 @@ BEGIN
             v_is_partial := v_is_partial OR r_candidate.n = c_partitions;
             CONTINUE WHEN r_candidate.may_have_it IS NOT TRUE OR (r_candidate.part).id = ANY (v_done);
             v_at := CASE
-                WHEN v_way = 1
+                WHEN v_way = 'index'
                     THEN coalesce(queen._find_hashed((r_candidate.part).id, (r_candidate.part).log_start, p_transaction_id),
                         queen._find_failed((r_candidate.part).id, p_transaction_id, p_offset => NULL, p_stored => '(,)'))
-                WHEN v_way = 3 THEN queen._scan_for_id(r_candidate.part, p_transaction_id, p_from => NULL, p_stored => '(,)',
+                WHEN v_way = 'scan' THEN queen._scan_for_id(r_candidate.part, p_transaction_id, p_from => NULL, p_stored => '(,)',
                     p_below => (r_candidate.part).txns_start, p_segments => 5000)
                 ELSE queen._scan_for_id(r_candidate.part, p_transaction_id, v_time, '(,)', (r_candidate.part).txns_start, 100) END;
             v_is_partial := v_is_partial
-                OR v_way = 3 AND v_at IS NULL AND (r_candidate.part).txns_start - (r_candidate.part).log_start > 5000;
+                OR v_way = 'scan' AND v_at IS NULL AND (r_candidate.part).txns_start - (r_candidate.part).log_start > 5000;
             CONTINUE WHEN v_at IS NULL;
             v_done := v_done || (r_candidate.part).id;
             v_found := v_found || queen._encode_reference(r_candidate.queue, (r_candidate.part).name,

@@ -56,7 +56,8 @@ BEGIN
             LEFT JOIN LATERAL (
                 SELECT * FROM queen._messages_with(part.id, part.log_start, p_id, p_keys, slice.low,
                     least(slice.low + c_window - 1, bounds.last),
-                    slice.low = bounds.first, slice.low = bounds.first AND bounds.last < bounds.head_offset) x
+                    p_reads_failures => slice.low = bounds.first,
+                    p_reads_index => slice.low = bounds.first AND bounds.last < bounds.head_offset) x
                 ORDER BY x.at DESC LIMIT 1) message ON true
             WHERE part.queue_id = r_queue.id AND part.name >= r_queue.first
             ORDER BY part.name
@@ -74,10 +75,11 @@ BEGIN
     END LOOP;
 END $$;
 
--- The part of _search_partitions for one window. It also reads the partition's failures and its deduplication index on
--- request. The function is inlined.
+-- The part of _search_partitions for one window, from p_low to p_high. With the first window of a partition, the caller also
+-- has it read the dead letters and redrives, and the deduplication index. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._messages_with(
-    p_partition_id uuid, p_log_start bigint, p_id text, p_keys text[], p_low bigint, p_high bigint, p_failures boolean, p_index boolean
+    p_partition_id uuid, p_log_start bigint, p_id text, p_keys text[], p_low bigint,
+    p_high bigint, p_reads_failures boolean, p_reads_index boolean
 ) RETURNS TABLE (at bigint, id text)
 LANGUAGE sql STABLE AS $$
     SELECT m.at, coalesce(p_id, queen._id_at(p_partition_id, p_log_start, m.at))
@@ -90,18 +92,21 @@ LANGUAGE sql STABLE AS $$
         WHERE p_id IS NULL AND queen._unique_key(u.headers) = ANY (p_keys)) m
     WHERE p_low <= p_high AND m.at BETWEEN p_low AND p_high
     UNION ALL
-    SELECT h.at, p_id FROM (SELECT queen._find_hashed(p_partition_id, p_log_start, p_id) WHERE p_index OFFSET 0) h (at) WHERE h.at IS NOT NULL
+    SELECT h.at, p_id FROM (SELECT queen._find_hashed(p_partition_id, p_log_start, p_id) WHERE p_reads_index OFFSET 0) h (at)
+    WHERE h.at IS NOT NULL
     UNION ALL
     SELECT d."offset", d.transaction_id FROM queen.log_dlq d
-    WHERE p_failures AND d.partition_id = p_partition_id AND CASE WHEN p_id IS NULL THEN queen._unique_key(d.headers) = ANY (p_keys)
+    WHERE p_reads_failures AND d.partition_id = p_partition_id
+      AND CASE WHEN p_id IS NULL THEN queen._unique_key(d.headers) = ANY (p_keys)
         ELSE p_id COLLATE "C" IN (d.transaction_id, queen._original_id(d.transaction_id, d.headers)) END
     UNION ALL
     -- After a redrive by another group, no job of the task leads to the new message.
     SELECT r."offset", m.id FROM queen.log_redrives r, queen._id_at(p_partition_id, p_log_start, r."offset") m (id)
-    WHERE p_failures AND p_id IS NOT NULL AND r.partition_id = p_partition_id
+    WHERE p_reads_failures AND p_id IS NOT NULL AND r.partition_id = p_partition_id
       AND queen._original_id(m.id, queen._job_headers(p_partition_id, p_group => NULL, p_state => NULL,
           p_offset => r."offset")) = p_id COLLATE "C"
     UNION ALL
     SELECT r.origin_offset, p_id FROM queen.log_redrives r
-    WHERE p_failures AND p_id IS NOT NULL AND r.origin_partition_id = p_partition_id AND r.origin_hash = hashtextextended(p_id COLLATE "C", 0)
+    WHERE p_reads_failures AND p_id IS NOT NULL AND r.origin_partition_id = p_partition_id
+      AND r.origin_hash = hashtextextended(p_id COLLATE "C", 0)
 $$;

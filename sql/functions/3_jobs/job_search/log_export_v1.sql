@@ -37,6 +37,7 @@ END $$;
 COMMENT ON FUNCTION queen.log_export_v1(text, jsonb, text, uuid) IS
 'Returns a page of the messages, dead letters or jobs that match a filter, with their whole payloads, keys and headers.';
 
+-- Returns a page of an export of messages.
 CREATE OR REPLACE FUNCTION queen._export_messages(
     p_tenant_id uuid, p_filter jsonb, p_to timestamptz, p_after text, OUT records json[], OUT next text
 )
@@ -59,7 +60,7 @@ BEGIN
     END IF;
 END $$;
 
--- The order is that of a redrive. Only an empty page ends the export.
+-- Returns a page of an export of dead letters, in the order of a redrive. Only an empty page ends the export.
 CREATE OR REPLACE FUNCTION queen._export_dead_letters(
     p_tenant_id uuid, p_filter jsonb, p_to timestamptz, p_after text, OUT records json[], OUT next text
 )
@@ -93,6 +94,7 @@ BEGIN
     END LOOP;
 END $$;
 
+-- Returns the record of a dead letter in an export.
 CREATE OR REPLACE FUNCTION queen._exported_dead_letter(p_id uuid) RETURNS json
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
@@ -106,6 +108,7 @@ BEGIN
         WHERE d.id = p_id);
 END $$;
 
+-- Returns a page of an export of jobs.
 CREATE OR REPLACE FUNCTION queen._export_jobs(p_tenant_id uuid, p_filter jsonb, p_after text, OUT records json[], OUT next text)
 LANGUAGE plpgsql STABLE AS $$
 DECLARE

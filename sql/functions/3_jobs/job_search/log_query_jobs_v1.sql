@@ -24,6 +24,7 @@ END $$;
 COMMENT ON FUNCTION queen.log_query_jobs_v1(jsonb, integer, text, uuid) IS
 'Lists the matching jobs of tasks for the clients, newest first, with their stored payloads, progress and outputs as strings.';
 
+-- Returns the filter of a client's query, which is strict and returns whole payloads. Raises as _parse_job_filter.
 CREATE OR REPLACE FUNCTION queen._parse_query(p_tenant_id uuid, p_filter jsonb) RETURNS queen._job_filter
 LANGUAGE plpgsql STABLE AS $$
 DECLARE

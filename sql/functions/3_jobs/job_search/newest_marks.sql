@@ -11,6 +11,7 @@
 --   letters     the dead letters of a queue whose messages are deleted                  after all stored jobs
 --   rest        the marks that _merge_marks has dropped; the page ends here             that of the first
 
+-- Returns the id that sorts after all others.
 CREATE OR REPLACE FUNCTION queen._highest_id() RETURNS uuid
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT 'ffffffff-ffff-ffff-ffff-ffffffffffff'::uuid
@@ -63,7 +64,8 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._first_marks(r_filter queen._job_filter, r_start queen._job_mark) RETURNS queen._job_mark[]
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    -- The index has an outdated time for these. They have been written within the last seconds, so they are few.
+    -- The unsettled partitions of each queue, whose time in the index is outdated. They have been written within the last
+    -- seconds, so they are few.
     v_unsettled jsonb := (
         SELECT jsonb_object_agg(u.queue_id, u.ids::text)
         FROM (SELECT p.queue_id, array_agg(p.id) AS ids FROM (
@@ -100,7 +102,7 @@ BEGIN
                     queen._mark(r_mark, 'arrivals', r_start.stamp, r_start.id, r_start.at))).marks;
             END IF;
             v_ids := queen._likely_partitions(r_filter, r_queue.id, v_group);
-            IF v_ids IS NULL THEN
+            IF v_ids IS NULL THEN -- any partition can match, so one mark stands for all settled ones
                 v_ids := (v_unsettled ->> r_queue.id::text)::uuid[];
                 v_marks := v_marks || (queen._expand_partitions(r_filter, r_mark, r_start)).marks;
             END IF;
@@ -173,6 +175,7 @@ BEGIN
 END $$;
 
 -- Returns a mark for the messages of each partition, at the last one from r_start on that may match, if there is one.
+-- by_time, by_state and candidate each lower that offset further.
 CREATE OR REPLACE FUNCTION queen._message_marks(
     r_filter queen._job_filter, r_mark queen._job_mark, p_ids uuid[], r_start queen._job_mark
 )

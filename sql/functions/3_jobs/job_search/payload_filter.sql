@@ -7,6 +7,7 @@
 -- path with "django": true, and its names are the parameters that args fills. The definitions describe the tasks
 -- that a filter does not.
 
+-- Reports whether a filter has a condition on payloads. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._filters_payloads(r_filter queen._job_filter) RETURNS boolean
 LANGUAGE sql IMMUTABLE AS $$
     SELECT num_nonnulls(r_filter.django_task, r_filter.payload_text, r_filter.payload_match) > 0
@@ -29,6 +30,7 @@ LANGUAGE sql IMMUTABLE AS $$
     SELECT right(p_queue, 11) = '.on_failure' OR right(p_queue, 10) = '.on_cancel'
 $$;
 
+-- Reports whether a queue is that of a hook, and a filter leaves it out.
 CREATE OR REPLACE FUNCTION queen._skips_hook(r_filter queen._job_filter, p_queue text) RETURNS boolean
 LANGUAGE sql IMMUTABLE AS $$
     SELECT (r_filter.spares_hooks IS TRUE OR r_filter.is_strict AND r_filter.django_task IS NOT NULL) AND queen._is_hook(p_queue)

@@ -18,13 +18,15 @@ DECLARE
     r_part record;
     r_window record;
     r_found record;
-    v_left int8multirange;
+    v_unexamined int8multirange;
     v_late int8multirange; -- the offsets at which a timer may have stored a job since the action began
     v_is_late boolean;
     v_states text[];
     v_range int8multirange;
-    v_next bigint;
+    v_next_job bigint; -- the offset of the first match beyond r_filter.max_jobs
 BEGIN
+    -- With each partition, an action or export gets the result of the short path (few), and a list the last offset that can
+    -- match (candidate).
     FOR r_part IN
         SELECT head, reader.cursor, few.*, candidate.at AS last_candidate, candidate.cost AS candidate_cost
         FROM queen.partition_head head
@@ -60,7 +62,8 @@ BEGIN
         r_run.at := CASE WHEN r_run.name = r_from.name THEN r_from.at END;
         r_filter.budget := r_filter.budget - 7;
         IF r_part.is_complete AND r_run.at IS NULL AND r_part.jobs <= r_filter.max_jobs THEN
-            v_left := '{}';
+            -- The short path has found all jobs of the partition.
+            v_unexamined := '{}';
             r_filter.budget := r_filter.budget - r_part.cost;
             r_filter.max_jobs := r_filter.max_jobs - r_part.jobs;
             r_run.budget := r_filter.budget;
@@ -73,23 +76,27 @@ BEGIN
             END LOOP;
         ELSE
             v_late := CASE WHEN r_filter.follows_timers THEN queen._offsets_since(r_part.head, r_filter.arrived_before) ELSE '{}' END;
-            v_left := CASE WHEN p_states = '{}' THEN v_late
+            v_unexamined := CASE WHEN p_states = '{}' THEN v_late
                 ELSE queen._possible_offsets(r_filter, p_states, r_part.head, r_part.cursor) + v_late END;
         END IF;
+
+        -- Leave out the offsets that cannot match, and those before the position.
         IF r_filter.purpose = 'list' THEN
-            v_left := v_left * queen._offsets(0, r_part.last_candidate);
+            v_unexamined := v_unexamined * queen._offsets(0, r_part.last_candidate);
         END IF;
-        IF r_run.at IS NOT NULL AND NOT isempty(v_left) THEN
-            v_left := v_left * CASE WHEN v_direction = 1 THEN queen._offsets(r_run.at, upper(v_left))
-                ELSE queen._offsets(0, least(r_run.at, upper(v_left))) END;
+        IF r_run.at IS NOT NULL AND NOT isempty(v_unexamined) THEN
+            v_unexamined := v_unexamined * CASE WHEN v_direction = 1 THEN queen._offsets(r_run.at, upper(v_unexamined))
+                ELSE queen._offsets(0, least(r_run.at, upper(v_unexamined))) END;
         END IF;
-        WHILE r_filter.budget > 0 AND NOT isempty(v_left) AND v_next IS NULL LOOP
-            v_is_late := v_left <@ v_late;
-            v_range := CASE WHEN v_is_late THEN v_left ELSE v_left - v_late END;
+
+        -- Examine the others by windows, the late ones last.
+        WHILE r_filter.budget > 0 AND NOT isempty(v_unexamined) AND v_next_job IS NULL LOOP
+            v_is_late := v_unexamined <@ v_late;
+            v_range := CASE WHEN v_is_late THEN v_unexamined ELSE v_unexamined - v_late END;
             v_states := CASE WHEN v_is_late THEN '{pending,running,retrying}' ELSE p_states END;
             r_window := queen._next_window(r_filter, v_states, r_part.head, r_part.cursor, v_range, v_direction);
             r_filter.budget := r_filter.budget - r_window.cost;
-            v_left := v_left - v_range + r_window.rest;
+            v_unexamined := v_unexamined - v_range + r_window.rest;
             CONTINUE WHEN r_window.low IS NULL;
             r_run.at := CASE WHEN v_direction = 1 THEN r_window.low ELSE r_window.high END;
             r_found := queen._window_jobs(r_filter, v_states, r_part.head, r_part.cursor,
@@ -103,19 +110,29 @@ BEGIN
                 CONTINUE WHEN r_run.jobs = 0;
                 RETURN NEXT r_run;
             END LOOP;
-            v_next := r_found.next_offset;
+            v_next_job := r_found.next_offset;
         END LOOP;
-        IF v_next IS NOT NULL OR r_filter.budget <= 0 THEN
-            r_run.at := coalesce(v_next, CASE WHEN v_direction = 1 THEN coalesce(lower(v_left), (r_part.head).head_offset + 1)
-                ELSE coalesce(upper(v_left), 0) - 1 END);
+
+        -- At a limit, the search continues in this partition.
+        IF v_next_job IS NOT NULL OR r_filter.budget <= 0 THEN
+            r_run.at := coalesce(v_next_job,
+                CASE WHEN v_direction = 1 THEN coalesce(lower(v_unexamined), (r_part.head).head_offset + 1)
+                ELSE coalesce(upper(v_unexamined), 0) - 1 END);
             r_from := r_run;
             EXIT;
         END IF;
     END LOOP;
-    r_from.name := CASE WHEN r_from.partition_id IS NOT NULL THEN r_from.name END;
-    r_from.state := NULL;
-    r_from.offsets := NULL;
-    r_from.jobs := NULL;
-    r_from.budget := r_filter.budget;
-    RETURN NEXT r_from;
+    RETURN NEXT queen._final_position(r_from, r_filter.budget);
+END $$;
+
+-- Turns the run at which _select_in_queue has stopped into a position. Without a partition, it has reached the end of the queue.
+CREATE OR REPLACE FUNCTION queen._final_position(r_run queen._job_run, p_budget integer) RETURNS queen._job_run
+LANGUAGE plpgsql IMMUTABLE AS $$
+BEGIN
+    r_run.name := CASE WHEN r_run.partition_id IS NOT NULL THEN r_run.name END;
+    r_run.state := NULL;
+    r_run.offsets := NULL;
+    r_run.jobs := NULL;
+    r_run.budget := p_budget;
+    RETURN r_run;
 END $$;

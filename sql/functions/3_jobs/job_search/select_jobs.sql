@@ -21,18 +21,21 @@ DECLARE
     v_by_lease boolean;
     r_run queen._job_run;
 BEGIN
+    -- Phase 1 finds the scheduled jobs.
     IF r_from.phase = 1 AND 'scheduled' = ANY (r_filter.states) THEN
         FOR r_run IN SELECT * FROM queen._select_timers(r_filter, r_from) LOOP
             r_filter.max_jobs := r_filter.max_jobs - coalesce(r_run.jobs, 0);
             RETURN NEXT r_run;
         END LOOP;
-        IF r_run.phase IS NOT NULL AND r_run.state IS NULL THEN
+        IF r_run.phase IS NOT NULL AND r_run.state IS NULL THEN -- the last row was a position
             RETURN;
         ELSIF r_run.phase IS NOT NULL AND r_filter.purpose = 'change' THEN
             RETURN NEXT queen._job_position(2, '', p_group => NULL); -- even if there is no queue, which one of the timers may be creating
             RETURN;
         END IF;
     END IF;
+
+    -- Phase 2 finds the unfinished jobs, and phase 3 the finished ones, in each queue and group.
     FOR v_phase IN greatest(r_from.phase, 2)..3 LOOP
         v_states := ARRAY(SELECT s FROM unnest(r_filter.states) s
             WHERE s <> 'scheduled' AND (s IN ('pending', 'running', 'retrying') OR r_filter.purpose = 'export') = (v_phase = 2));
@@ -58,17 +61,18 @@ BEGIN
                     CONTINUE WHEN v_group < r_from.consumer_group COLLATE "C";
                     r_run := CASE WHEN v_group IS NOT DISTINCT FROM r_from.consumer_group THEN r_from ELSE r_run END;
                 END IF;
-                IF r_filter.purpose = 'change' AND r_filter.max_jobs < v_wanted THEN
+                IF r_filter.purpose = 'change' AND r_filter.max_jobs < v_wanted THEN -- a step changes the jobs of one group
                     RETURN NEXT r_run;
                     RETURN;
                 END IF;
                 r_run.queue_id := r_queue.id;
+                -- The arrivals come before the partitions.
                 IF r_filter.purpose <> 'change' AND v_states && '{pending,canceled}'
                     AND (r_run.name = '' AND r_run.at IS NULL OR r_run.name = queen._arrivals_name()) THEN
                     FOR r_run IN SELECT * FROM queen._select_arrivals(r_filter, v_states, r_run) LOOP
                         r_filter.max_jobs := r_filter.max_jobs - coalesce(r_run.jobs, 0);
                         r_filter.budget := r_run.budget;
-                        CONTINUE WHEN r_run.name IS NULL;
+                        CONTINUE WHEN r_run.name IS NULL; -- a position that only reports the budget
                         RETURN NEXT r_run;
                         IF r_run.state IS NULL THEN
                             RETURN;
@@ -86,7 +90,7 @@ BEGIN
                 LOOP
                     r_filter.max_jobs := r_filter.max_jobs - coalesce(r_run.jobs, 0);
                     r_filter.budget := r_run.budget;
-                    CONTINUE WHEN r_run.name IS NULL;
+                    CONTINUE WHEN r_run.name IS NULL; -- a position that only reports the budget
                     RETURN NEXT r_run;
                     IF r_run.state IS NULL THEN
                         RETURN;

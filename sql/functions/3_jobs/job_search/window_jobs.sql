@@ -1,7 +1,9 @@
 /*
- * Returns the jobs of a window that match a filter, for each of their states. If there are more than r_filter.max_jobs, it returns
- * the first in the direction of p_direction, and next_offset is that of the following job. With p_late, it returns only the jobs
- * whose timers matched when the action began, and calls them scheduled.
+ * Returns the jobs of a window that match a filter: offsets has an element for each of states. If there are more than
+ * r_filter.max_jobs, it returns the first in p_direction, and next_offset is that of the following job.
+ *
+ * p_late is for the messages that were stored after a bulk action began. It then returns only those whose timers matched at
+ * that time, and calls them scheduled.
  *
  * Bounds:    the open messages, cancellations, dead letters, redrives and outcomes in the window; with a filter, a few index
  *            lookups or one payload for each offset.

@@ -46,8 +46,9 @@ BEGIN
 END $$;
 
 /*
- * Chooses the next offsets to examine from p_left, upward if p_direction is 1 and downward if it is -1. It also
- * returns the offsets that follow them, and the cost of both finding and examining them. low is NULL if there are none.
+ * Chooses the next offsets to examine from p_left, upward if p_direction is 1 and downward if it is -1. They go from low to
+ * high, and low is NULL if there are none. It also returns the offsets that follow them, and the cost of both finding and
+ * examining them.
  *
  * Bounds:    a few lookups or 20,000 open messages. A window has at most 1000 offsets, and if payloads are read, about 4 MiB
  *            beyond its first segment.
@@ -67,6 +68,7 @@ CREATE OR REPLACE FUNCTION queen._next_window(
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     r_first record;
+    -- What examining one offset costs.
     v_weight integer := 1 + queen._filters_payloads(r_filter)::integer
         + (num_nonnulls(r_filter.error, r_filter.from_at, r_filter.to_at) > 0)::integer;
     v_width integer := CASE WHEN v_weight > 1 THEN 1000 ELSE least(greatest(r_filter.max_jobs + 1, 100), 1000) END;
@@ -82,6 +84,7 @@ BEGIN
     IF r_first.at IS NULL THEN
         RETURN;
     END IF;
+    -- Narrow the window until its payloads are small enough.
     LOOP
         low := CASE WHEN p_direction = 1 THEN r_first.at ELSE greatest(r_first.at - v_width + 1, lower(p_left)) END;
         high := CASE WHEN p_direction = 1 THEN least(r_first.at + v_width, upper(p_left)) - 1 ELSE r_first.at END;

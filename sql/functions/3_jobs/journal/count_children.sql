@@ -39,27 +39,27 @@ BEGIN
             UNION
             SELECT next_spawn.partition_id, next_spawn."offset", next_spawn.name, next_spawn.queue FROM spawn parent
             CROSS JOIN LATERAL (
-                SELECT c.item FROM queen.job_children c
-                WHERE c.partition_id = parent.partition_id AND c."offset" = parent."offset" AND c.name = parent.name
-                  AND (c.follows AND NOT c.shared AND c.state IN ('unfinished', 'dead_letter')) IS TRUE
+                SELECT child.item FROM queen.job_children child
+                WHERE child.partition_id = parent.partition_id AND child."offset" = parent."offset" AND child.name = parent.name
+                  AND (child.follows AND NOT child.shared AND child.state IN ('unfinished', 'dead_letter')) IS TRUE
                   AND (SELECT q.has_journals FROM queen.queues q WHERE q.id = (
                       SELECT x.id FROM queen._named_queue(p_tenant_id, parent.queue) x))
-                LIMIT 100000) c
+                LIMIT 100000) child
             CROSS JOIN LATERAL (
                 SELECT k.watched_id, k.watched_offset FROM queen.job_checks k
                 WHERE k.partition_id = parent.partition_id AND k."offset" = parent."offset"
-                  AND k.name = parent.name AND k.item = c.item OFFSET 0) watch
+                  AND k.name = parent.name AND k.item = child.item OFFSET 0) watch
             CROSS JOIN LATERAL queen._journal_of(watch.watched_id, watch.watched_offset) journal
             CROSS JOIN LATERAL (
                 SELECT * FROM queen.job_spawns x
                 WHERE x.partition_id = journal.partition_id AND x."offset" = journal."offset" OFFSET 0) next_spawn
         )
         SELECT count(*) FROM (
-            SELECT parent.partition_id, parent."offset", parent.name, c.item FROM spawn parent CROSS JOIN LATERAL (
-                SELECT c.item FROM queen.job_children c
-                WHERE c.partition_id = parent.partition_id AND c."offset" = parent."offset" AND c.name = parent.name
-                  AND (c.follows AND NOT c.shared AND c.state = 'unfinished') IS TRUE
-                OFFSET 0) c
+            SELECT parent.partition_id, parent."offset", parent.name, child.item FROM spawn parent CROSS JOIN LATERAL (
+                SELECT child.item FROM queen.job_children child
+                WHERE child.partition_id = parent.partition_id AND child."offset" = parent."offset" AND child.name = parent.name
+                  AND (child.follows AND NOT child.shared AND child.state = 'unfinished') IS TRUE
+                OFFSET 0) child
             EXCEPT
             SELECT watch.* FROM unnest(p_counted) u CROSS JOIN LATERAL (
                 SELECT k.partition_id, k."offset", k.name, k.item FROM queen.job_checks k

@@ -66,6 +66,7 @@ DECLARE
     v_share integer := p_limit;
 BEGIN
     IF cardinality(v_queues) > 1 THEN
+        -- Shares are needed only if there is a due timer beyond p_limit.
         PERFORM FROM unnest(v_queues) q (name) CROSS JOIN LATERAL (
             SELECT FROM queen.log_timers t WHERE t.tenant_id = p_tenant_id AND t.queue = q.name AND t.fire_at <= p_now
               AND t.fire_at <= 'infinity' -- implies the predicate of the index by queue

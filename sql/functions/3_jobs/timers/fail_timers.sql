@@ -1,8 +1,11 @@
 /*
- * Records a failed attempt for timers of one partition. They are retried with exponential backoff, and the last
- * attempt moves them to the dead letters. If that fails too, they stay and are retried. Returns the number of dead
- * letters. Each belongs to the partition that its timer would have been pushed to, so that a redrive is spread too.
- * If the queue has become numbered and has no such partition, the timer counts as one for Default.
+ * Records a failed attempt for timers of one partition, with the queue and error of r_result. They are retried with
+ * exponential backoff, and the last attempt moves them to the dead letters. If that fails too, they stay and are retried.
+ * Returns the number of dead letters.
+ *
+ * Each dead letter belongs to the partition that its timer would have been pushed to, so that a redrive is spread too. If
+ * the queue has become numbered and has no such partition, the timer counts as one for Default. It has no message, so its
+ * offset is -1 and its group is __timer__.
  *
  * Locks:     the caller holds the timer rows. Then as _provision, and the partitions FOR KEY SHARE.
  */
@@ -18,7 +21,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_letters queen.log_dlq[];
     v_exhausted tid[];
-    v_partition uuid;
+    v_partition_id uuid;
     r_target record;
 BEGIN
     WITH failed AS (
@@ -48,21 +51,21 @@ BEGIN
             ORDER BY 1
         LOOP
             PERFORM queen._provision(ARRAY[r_result.queue], ARRAY[r_target.name], r_result.tenant_id);
-            v_partition := (queen._partition_ids(ARRAY[r_result.queue], ARRAY[r_target.name], r_result.tenant_id))[1];
-            SELECT p.id INTO STRICT v_partition FROM queen.log_partitions p WHERE p.id = v_partition FOR KEY SHARE;
-            WITH dead AS (
+            v_partition_id := (queen._partition_ids(ARRAY[r_result.queue], ARRAY[r_target.name], r_result.tenant_id))[1];
+            SELECT p.id INTO STRICT v_partition_id FROM queen.log_partitions p WHERE p.id = v_partition_id FOR KEY SHARE;
+            WITH deleted AS (
                 DELETE FROM queen.log_timers t WHERE t.ctid = ANY (r_target.timers) RETURNING t.*
-            ), filed AS (
+            ), dead_lettered AS (
                 INSERT INTO queen.log_dlq AS l (partition_id, consumer_group, "offset", message_id, transaction_id, payload,
                     error, retry_count, producer_sub, key, headers, queue_id)
-                SELECT v_partition, '__timer__', -1, d.message_id, d.transaction_id, d.payload, d.last_error, d.attempts,
+                SELECT v_partition_id, '__timer__', -1, d.message_id, d.transaction_id, d.payload, d.last_error, d.attempts,
                        d.producer_sub, queen._message_key(d.headers), queen._fired_headers(d.headers),
-                       (SELECT o.queue_id FROM queen._owner(v_partition) o)
-                FROM dead d
+                       (SELECT o.queue_id FROM queen._owner(v_partition_id) o)
+                FROM deleted d
                 ORDER BY d.message_id
                 RETURNING l AS letter
             )
-            SELECT array_agg(f.letter) INTO v_letters FROM filed f;
+            SELECT array_agg(f.letter) INTO v_letters FROM dead_lettered f;
             PERFORM queen._notify_failure(l),
                 queen._follow_ended_timer(queen._job_hash(r_result.tenant_id, r_result.queue, h.partition, l.transaction_id), l)
             FROM unnest(v_letters) l JOIN unnest(r_target.message_ids, r_target.partitions) h (message_id, partition) USING (message_id);

@@ -23,6 +23,7 @@ DECLARE
     r_out queen.timer_fire_row;
 BEGIN
     SELECT d.timers, d.more INTO v_timers, r_out.more FROM queen._lock_due_timers(p_tenant_id, p_limit, p_now) d;
+    -- Leave out the jobs that must wait for their id or key, or that another job has made unnecessary.
     SELECT bool_or(queen._has_own_id(t)), bool_or(queen._is_debounced(t.timer_key) OR strpos(t.headers, '"regent-unique-key"') > 0)
     INTO v_has_ids, v_has_keys FROM queen.log_timers t WHERE t.ctid = ANY (v_timers);
     IF v_has_ids THEN
@@ -40,9 +41,14 @@ BEGIN
         FROM queen._push_timers_in_turns(p_tenant_id, v_timers) g
         CROSS JOIN LATERAL (SELECT * FROM queen.log_timers x WHERE x.ctid = g.timers[1] OFFSET 0) t
     LOOP
-        r_out := ROW(p_tenant_id, r_group.queue, r_group.partition, replace(r_group.status, 'id_locked', 'busy'),
-            cardinality(r_group.timers), 0, greatest(date_part('epoch', clock_timestamp() - r_group.due_since), 0), r_group.error,
-            r_out.more)::queen.timer_fire_row;
+        r_out.tenant_id := p_tenant_id;
+        r_out.queue := r_group.queue;
+        r_out.partition := r_group.partition;
+        r_out.result := replace(r_group.status, 'id_locked', 'busy');
+        r_out.timers := cardinality(r_group.timers);
+        r_out.dead_letters := 0;
+        r_out.late_seconds := greatest(date_part('epoch', clock_timestamp() - r_group.due_since), 0);
+        r_out.error := r_group.error;
         IF r_group.status = 'queued' THEN
             r_out.result := 'fired';
             v_fired := v_fired || r_group.timers;
@@ -67,12 +73,13 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_batch record;
     v_ready tid[];
-    v_busy bigint[] := '{}';
+    v_busy bigint[] := '{}'; -- targets
 BEGIN
     IF (SELECT count(DISTINCT queen._deduplicates(t.headers)) FROM queen.log_timers t WHERE t.ctid = ANY (p_timers)) = 1 THEN
         RETURN QUERY SELECT * FROM queen._try_push_timers(p_tenant_id, p_timers);
         RETURN;
     END IF;
+    -- A target is the number of a partition. Its next turn begins at each timer that differs from the one before it.
     -- A loop, because each batch depends on the outcome of those before it.
     FOR r_batch IN
         SELECT array_agg(numbered.id) AS ids, array_agg(numbered.target) AS targets

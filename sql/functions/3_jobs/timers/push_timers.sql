@@ -29,9 +29,11 @@ LANGUAGE sql STABLE AS $$
 $$;
 
 /*
- * Pushes the messages of timers in due order. Returns the timers of each partition with the status of their push.
- * Envelopes and plaintext form separate groups, so that an encrypted queue rejects only the plaintext. The timers must
- * agree on _deduplicates. With p_skip_locked, one locked id gives all of them the status id_locked.
+ * Pushes the messages of timers in due order. Returns the timers of each partition with the status of their push: queued,
+ * busy, failed or id_locked. With p_skip_locked, one locked id gives all of them the last.
+ *
+ * Envelopes and plaintext form separate groups, so that an encrypted queue rejects only the plaintext. The timers must agree
+ * on _deduplicates.
  *
  * Locks:     the caller holds the timer rows, which keeps their tuple ids valid. Then as log_push_v1.
  * Raises:    QN400 for a message that a push would reject; 40001 if a partition is deleted concurrently.

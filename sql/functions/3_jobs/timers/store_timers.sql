@@ -75,6 +75,7 @@ DECLARE
     r_out queen.timer_result_row;
 BEGIN
     PERFORM queen._check_timer(r_timer);
+    -- Find a millisecond that no earlier job with this id has had.
     WHILE r_timer.transaction_id IS NOT NULL LOOP
         PERFORM FROM queen.log_timer_outcomes o
         WHERE o.job_hash = queen._job_hash(r_timer.tenant_id, r_timer.queue, r_timer.partition, r_timer.transaction_id)

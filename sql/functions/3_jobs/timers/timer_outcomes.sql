@@ -1,5 +1,6 @@
 -- The reference of a timer has its queue, partition, transaction id and time; see 3_jobs/jobs/locate.sql.
 
+-- Returns the hash that identifies a delayed job while it has no offset: in log_timer_outcomes, and under _timer_place.
 CREATE OR REPLACE FUNCTION queen._job_hash(p_tenant_id uuid, p_queue text, p_partition text, p_id text) RETURNS bigint
 LANGUAGE sql STABLE AS $$
     SELECT hashtextextended(concat_ws(E'\x1f', p_tenant_id, p_queue, p_partition, p_id) COLLATE "C", 95)
@@ -37,23 +38,25 @@ DECLARE
     v_ids uuid[] := array_fill(NULL::uuid, ARRAY[v_ends[cardinality(v_ends)]]);
     v_offsets bigint[] := array_fill(NULL::bigint, ARRAY[cardinality(v_ids)]);
 BEGIN
+    -- Find the partition and offset of each item.
     FOREACH r_pushed IN ARRAY p_rows LOOP
         CONTINUE WHEN r_pushed.status NOT IN ('queued', 'duplicate');
-        FOR k IN 1..coalesce(cardinality(r_pushed.items), r_pushed.frames) LOOP
-            v_item := coalesce(v_ends[r_pushed.grp], 0) + coalesce(r_pushed.items[k], r_pushed.first_item + k - 1) + 1;
+        FOR v_frame IN 1..coalesce(cardinality(r_pushed.items), r_pushed.frames) LOOP
+            v_item := coalesce(v_ends[r_pushed.grp], 0) + coalesce(r_pushed.items[v_frame], r_pushed.first_item + v_frame - 1) + 1;
             v_ids[v_item] := r_pushed.partition_id;
-            v_offsets[v_item] := CASE WHEN r_pushed.status = 'queued' THEN r_pushed.base_offset + k - 1
-                ELSE r_pushed.item_offsets[k] END;
+            v_offsets[v_item] := CASE WHEN r_pushed.status = 'queued' THEN r_pushed.base_offset + v_frame - 1
+                ELSE r_pushed.item_offsets[v_frame] END;
         END LOOP;
     END LOOP;
     -- Retention has passed the original of some duplicates, and would not come back for their rows.
     INSERT INTO queen.log_timer_outcomes (job_hash, deliver_at, state, partition_id, "offset", scheduled_at)
-    SELECT a.job_hash, a.deliver_at, p_state, v_ids[a.item], v_offsets[a.item], a.scheduled_at FROM unnest(p_jobs) a
-    WHERE (SELECT p.log_start <= v_offsets[a.item] OR queen._job_goes_on(p.id, v_offsets[a.item])
-           FROM queen.log_partitions p WHERE p.id = v_ids[a.item])
+    SELECT job.job_hash, job.deliver_at, p_state, v_ids[job.item], v_offsets[job.item], job.scheduled_at FROM unnest(p_jobs) job
+    WHERE (SELECT p.log_start <= v_offsets[job.item] OR queen._job_goes_on(p.id, v_offsets[job.item])
+           FROM queen.log_partitions p WHERE p.id = v_ids[job.item])
     ON CONFLICT DO NOTHING;
     PERFORM queen._follow_fired(array_agg(f.job_hash), array_agg(v_ids[f.item]), array_agg(v_offsets[f.item]))
-    FROM (SELECT DISTINCT a.job_hash, a.item FROM unnest(p_jobs) a WHERE p_state = 'fired' AND v_offsets[a.item] IS NOT NULL) f;
+    FROM (SELECT DISTINCT job.job_hash, job.item FROM unnest(p_jobs) job
+        WHERE p_state = 'fired' AND v_offsets[job.item] IS NOT NULL) f;
 END $$;
 
 -- Returns how long after its time a canceled timer is remembered: a week, or as long as its queue keeps finished jobs.
