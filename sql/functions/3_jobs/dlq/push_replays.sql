@@ -13,9 +13,9 @@ DECLARE
     v_tids tid[];
     v_rows queen.push_row[];
     r_items record;
-    r_row queen.push_row;
-    r queen._replay;
-    i integer;
+    r_pushed queen.push_row;
+    r_replay queen._replay;
+    v_index integer;
 BEGIN
     SELECT array_agg(CASE WHEN p_sealed_payload IS NOT NULL AND NOT queen._are_envelopes(ARRAY[d.payload])
             THEN p_sealed_payload ELSE d.payload END) AS payloads,
@@ -29,27 +29,29 @@ BEGIN
         array_agg((SELECT p.ctid FROM queen.log_partitions p WHERE p.id = g.partition_id))
     INTO v_groups, v_tids
     FROM (
-        SELECT row_number() OVER (ORDER BY u.partition_id) - 1 AS grp, u.partition_id, min(u.ordinality) AS first_item, max(u.ordinality) AS last_item
+        SELECT row_number() OVER (ORDER BY u.partition_id) - 1 AS grp, u.partition_id,
+            min(u.ordinality) AS first_item, max(u.ordinality) AS last_item
         FROM unnest(p_replays) WITH ORDINALITY u GROUP BY u.partition_id ORDER BY u.partition_id
     ) g;
     v_rows := queen._append_groups(v_groups, v_tids, queen._new_append_options(), r_items.payloads, r_items.ids, r_items.keys,
         r_items.traces, r_items.subs, r_items.headers);
     PERFORM queen._restrict_to_group(x.partition_id, v_group, min(x.base_offset), max(x.base_offset + x.frames - 1))
     FROM unnest(v_rows) x WHERE v_group IS NOT NULL AND x.status = 'queued' GROUP BY x.partition_id;
-    FOREACH r_row IN ARRAY v_rows LOOP
-        FOR k IN 0..coalesce(cardinality(r_row.items), r_row.frames) - 1 LOOP
-            i := v_groups[r_row.grp + 1].first_item + coalesce(r_row.items[k + 1], r_row.first_item + k);
-            r := p_replays[i];
-            IF r_row.status = 'queued' THEN
-                r.result := 'moved';
-                r.message_id := queen._frame_id(r_row.id_base, k);
-                r."offset" := r_row.base_offset + k;
+    -- Copy the result of each message to its replay.
+    FOREACH r_pushed IN ARRAY v_rows LOOP
+        FOR v_frame IN 0..coalesce(cardinality(r_pushed.items), r_pushed.frames) - 1 LOOP
+            v_index := v_groups[r_pushed.grp + 1].first_item + coalesce(r_pushed.items[v_frame + 1], r_pushed.first_item + v_frame);
+            r_replay := p_replays[v_index];
+            IF r_pushed.status = 'queued' THEN
+                r_replay.result := 'moved';
+                r_replay.message_id := queen._frame_id(r_pushed.id_base, v_frame);
+                r_replay."offset" := r_pushed.base_offset + v_frame;
             ELSE
-                r.result := 'duplicate';
-                r."offset" := r_row.item_offsets[k + 1];
-                r.error := 'the partition already has a message with this transactionId; the dead letter is kept';
+                r_replay.result := 'duplicate';
+                r_replay."offset" := r_pushed.item_offsets[v_frame + 1];
+                r_replay.error := 'the partition already has a message with this transactionId; the dead letter is kept';
             END IF;
-            p_replays[i] := r;
+            p_replays[v_index] := r_replay;
         END LOOP;
     END LOOP;
     RETURN p_replays;

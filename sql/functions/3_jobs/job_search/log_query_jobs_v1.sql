@@ -2,8 +2,9 @@
  * Returns a page of list_newest_jobs_v1 for a strict filter, with whole payloads, progress and outputs.
  *
  * Isolation: any; all reads use one snapshot.
- * Bounds:    as list_newest_jobs_v1, but 200 jobs, whose progress and outputs then have at most 25 MiB.
- * Raises:    as list_newest_jobs_v1.
+ * Bounds:    200 jobs, whose progress and outputs then have at most 25 MiB; the search has the budget of
+ *            list_newest_jobs_v1.
+ * Raises:    QN400 for an invalid filter, limit or cursor; QN404 for an unknown queue; QN403 for another tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_query_jobs_v1(
     p_filter jsonb, p_limit integer DEFAULT 100, p_after text DEFAULT NULL, p_tenant_id uuid DEFAULT NULL
@@ -11,99 +12,60 @@ CREATE OR REPLACE FUNCTION queen.log_query_jobs_v1(
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
-    f queen._job_filter;
+    r_filter queen._job_filter;
     v_page json;
 BEGIN
     PERFORM queen._parse_page('newest', '{newest}', p_limit, p_after => NULL);
-    f := queen._parse_query(p_tenant_id, p_filter);
-    v_page := queen._newest_jobs(f, least(p_limit, 200), p_after);
+    r_filter := queen._parse_query(p_tenant_id, p_filter);
+    v_page := queen._newest_jobs(r_filter, least(p_limit, 200), p_after);
     RETURN json_build_object('next', v_page -> 'next',
-        'jobs', ARRAY(SELECT queen._whole_job(f.tenant_id, j.job::jsonb) FROM json_array_elements(v_page -> 'jobs') j (job)));
+        'jobs', ARRAY(SELECT queen._whole_job(r_filter.tenant_id, j.job::jsonb) FROM json_array_elements(v_page -> 'jobs') j (job)));
 END $$;
 COMMENT ON FUNCTION queen.log_query_jobs_v1(jsonb, integer, text, uuid) IS
 'Lists the matching jobs of tasks for the clients, newest first, with their stored payloads, progress and outputs as strings.';
 
+-- Returns the filter of a client's query, which is strict and returns whole payloads. Raises as _parse_job_filter.
 CREATE OR REPLACE FUNCTION queen._parse_query(p_tenant_id uuid, p_filter jsonb) RETURNS queen._job_filter
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    f queen._job_filter := queen._parse_job_filter(queen._tenant(p_tenant_id), p_filter || '{"strict": true}',
+    r_filter queen._job_filter := queen._parse_job_filter(queen._tenant(p_tenant_id), p_filter || '{"strict": true}',
         '{scheduled,pending,running,retrying,dead_letter,canceled,completed}');
 BEGIN
-    f.returns_payloads := true;
-    RETURN f;
+    r_filter.returns_payloads := true;
+    RETURN r_filter;
 END $$;
 
 -- Gives an element of a list the names and states of the view jobs, and the progress and output of its status. If those are
 -- encrypted, they have other names, so that a client which calls SQL does not take the envelope for the value.
-CREATE OR REPLACE FUNCTION queen._whole_job(p_tenant_id uuid, j jsonb) RETURNS json
+CREATE OR REPLACE FUNCTION queen._whole_job(p_tenant_id uuid, p_job jsonb) RETURNS json
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    v_partition_id uuid := j ->> 'partitionId';
-    v_offset bigint := j ->> 'offset';
-    v_group text := j ->> 'consumerGroup';
-    r queen.job_row_v2;
+    v_partition_id uuid := p_job ->> 'partitionId';
+    v_offset bigint := p_job ->> 'offset';
+    v_group text := p_job ->> 'consumerGroup';
+    r_status queen.job_row_v2;
 BEGIN
     -- The status is needed only for an output or progress, which most jobs lack. Some have those of another message.
-    IF v_partition_id IS NOT NULL AND (j ->> 'state' IN ('dead_letter', 'unknown') OR j ->> 'replacedBy' IS NOT NULL
+    IF v_partition_id IS NOT NULL AND (p_job ->> 'state' IN ('dead_letter', 'unknown') OR p_job ->> 'replacedBy' IS NOT NULL
         OR queen._job_value(p_tenant_id, VARIADIC queen._output_keys(v_partition_id, v_offset, v_group)
             || queen._progress_key(v_partition_id, v_offset, v_group)) IS NOT NULL) THEN
-        SELECT * INTO r FROM queen._message_jobs(v_partition_id, v_offset, p_id => NULL, p_group => v_group, p_now => clock_timestamp());
+        SELECT * INTO r_status
+        FROM queen._message_jobs(v_partition_id, v_offset, p_id => NULL, p_group => v_group, p_now => clock_timestamp());
     END IF;
-    RETURN json_build_object('task', j -> CASE WHEN queen._is_hook(j ->> 'queue') THEN 'queue' ELSE 'task' END, 'queue', j -> 'queue',
-        'reference', j -> 'reference', 'id', queen._original_id(j ->> 'transactionId', j ->> 'headers'),
-        'state', CASE WHEN j ? 'postponed' THEN 'postponed' ELSE replace(j ->> 'state', 'canceling', 'running') END,
-        'key', queen._job_key(j ->> 'partition'),
-        'priority', queen._job_priority(j ->> 'partition', CASE WHEN v_partition_id IS NULL THEN j ->> 'headers' END),
-        'attempts', j -> 'attempts', 'lastError', j -> 'lastError', 'enqueuedAt', j -> 'createdAt', 'runAt', j -> 'runAt',
-        'startedAt', j -> 'startedAt', 'finishedAt', j -> 'finishedAt', 'worker', j -> 'worker', 'parent', j -> 'parent',
-        CASE WHEN queen._is_envelope(r.progress::text) THEN 'progressEnvelope' ELSE 'progressText' END, r.progress::text,
-        CASE WHEN queen._is_envelope(r.output::text) THEN 'outputEnvelope' ELSE 'outputText' END, r.output::text,
-        'outputError', CASE WHEN queen._is_envelope(r.output::text)
-            THEN 'the output is encrypted, and only a server with its key can read it' ELSE r.output_error END,
-        'headers', (j ->> 'headers')::json, 'payloadText', j -> 'payload',
-        'payloadError', CASE WHEN j -> 'payload' = 'null' THEN 'the payload is lost'
-            WHEN j -> 'isEncrypted' = 'true' THEN 'the payload is encrypted, and only a server with its key can read it' END);
-END $$;
-
--- Returns the id with which a job was enqueued, although a redrive gives its message a new one. The function is
--- inlined, so p_headers is evaluated only for a redriven job.
-CREATE OR REPLACE FUNCTION queen._original_id(p_id text, p_headers text) RETURNS text
-LANGUAGE sql STABLE AS $$
-    SELECT coalesce(CASE WHEN starts_with(p_id, 'dlq:') THEN p_headers::json ->> 'regent-original-transaction-id' END, p_id)
-$$;
-
--- Returns the id that a job shows, given that of its message. On a task, that is the one with which it was enqueued.
-CREATE OR REPLACE FUNCTION queen._job_id(p_id text, p_partition_id uuid, p_group text, p_state text, p_offset bigint) RETURNS text
-LANGUAGE plpgsql STABLE AS $$
-BEGIN
-    IF starts_with(p_id, 'dlq:') IS NOT TRUE THEN
-        RETURN p_id;
-    END IF;
-    RETURN CASE WHEN (SELECT queen._records_completions(o.queue_id) FROM queen._owner(p_partition_id) o)
-        THEN queen._original_id(p_id, queen._job_headers(p_partition_id, p_group, p_state, p_offset)) ELSE p_id END;
-END $$;
-
--- Returns the key of the jobs in a partition, or NULL. It is the inverse of _key_partition.
-CREATE OR REPLACE FUNCTION queen._job_key(p_partition text) RETURNS text
-LANGUAGE sql STABLE AS $$
-    SELECT CASE WHEN p_partition = queen._key_partition(substr(p_partition, 12)) THEN substr(p_partition, 12)
-        WHEN NOT queen._is_default_or_spread(p_partition) THEN p_partition END
-$$;
-
--- A timer or an arrival has its priority in its headers, and a message in the name of its partition.
-CREATE OR REPLACE FUNCTION queen._job_priority(p_partition text, p_timer_headers text) RETURNS text
-LANGUAGE sql STABLE AS $$
-    SELECT ('{normal,high,low}'::text[])[1 + CASE WHEN p_partition = 'Default' THEN queen._priority_base(p_timer_headers)
-        WHEN queen._is_default_or_spread(p_partition) AND p_partition ~ 'high|low' THEN queen._number_of(p_partition) ELSE 0 END / 3000]
-$$;
-
--- Returns the stored headers of a job that is not scheduled.
-CREATE OR REPLACE FUNCTION queen._job_headers(p_partition_id uuid, p_group text, p_state text, p_offset bigint) RETURNS text
-LANGUAGE plpgsql STABLE AS $$
-BEGIN
-    RETURN coalesce(
-        (SELECT d.headers FROM queen.log_dlq d
-         WHERE p_state = 'dead_letter' AND d.partition_id = p_partition_id AND d."offset" = p_offset
-           AND d.consumer_group = p_group LIMIT 1),
-        (SELECT s.headers[queen._frame_position(s, p_offset)] FROM queen._segment_at(p_partition_id, p_offset) s));
+    RETURN json_build_object('task', p_job -> CASE WHEN queen._is_hook(p_job ->> 'queue') THEN 'queue' ELSE 'task' END,
+        'queue', p_job -> 'queue', 'reference', p_job -> 'reference',
+        'id', queen._original_id(p_job ->> 'transactionId', p_job ->> 'headers'),
+        'state', CASE WHEN p_job ? 'postponed' THEN 'postponed' ELSE replace(p_job ->> 'state', 'canceling', 'running') END,
+        'key', queen._job_key(p_job ->> 'partition'),
+        'priority', queen._job_priority(p_job ->> 'partition', CASE WHEN v_partition_id IS NULL THEN p_job ->> 'headers' END),
+        'attempts', p_job -> 'attempts', 'lastError', p_job -> 'lastError', 'enqueuedAt', p_job -> 'createdAt', 'runAt', p_job -> 'runAt',
+        'startedAt', p_job -> 'startedAt', 'finishedAt', p_job -> 'finishedAt', 'worker', p_job -> 'worker', 'parent', p_job -> 'parent',
+        CASE WHEN queen._is_envelope(r_status.progress::text) THEN 'progressEnvelope' ELSE 'progressText' END,
+            r_status.progress::text,
+        CASE WHEN queen._is_envelope(r_status.output::text) THEN 'outputEnvelope' ELSE 'outputText' END, r_status.output::text,
+        'outputError', CASE WHEN queen._is_envelope(r_status.output::text)
+            THEN 'the output is encrypted, and only a server with its key can read it' ELSE r_status.output_error END,
+        'headers', (p_job ->> 'headers')::json, 'payloadText', p_job -> 'payload',
+        'payloadError', CASE WHEN p_job -> 'payload' = 'null' THEN 'the payload is lost'
+            WHEN p_job -> 'isEncrypted' = 'true' THEN 'the payload is encrypted, and only a server with its key can read it' END);
 END $$;

@@ -12,7 +12,7 @@ LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_timeout text;
-    r queen.step_row := ROW(0, true);
+    r_step queen.step_row := ROW(0, true);
 BEGIN
     PERFORM queen._require_whole_server(), queen._require_read_committed();
     IF (p_max_rows > 0) IS NOT TRUE THEN
@@ -21,122 +21,16 @@ BEGIN
     IF (CASE WHEN queen._next_check_at() <= clock_timestamp() THEN pg_try_advisory_xact_lock(queen._lock_id('job_checks')) END) THEN
         v_timeout := queen._limit_lock_wait('50ms');
         BEGIN
-            r.worked := queen._run_checks(p_max_rows, p_separately => false);
+            r_step.worked := queen._run_checks(p_max_rows, p_separately => false);
         EXCEPTION WHEN OTHERS THEN
             -- Fewer, because more than 64 subtransactions slow down every other session.
-            r.worked := queen._run_checks(least(p_max_rows, 25), p_separately => true);
+            r_step.worked := queen._run_checks(least(p_max_rows, 25), p_separately => true);
         END;
         v_timeout := set_config('lock_timeout', v_timeout, true);
-        r.done := r.worked = 0 OR (queen._next_check_at() <= clock_timestamp()) IS NOT TRUE;
+        r_step.done := r_step.worked = 0 OR (queen._next_check_at() <= clock_timestamp()) IS NOT TRUE;
     END IF;
-    RETURN NEXT r;
+    RETURN NEXT r_step;
 END $$;
 COMMENT ON FUNCTION queen.log_check_jobs_step_v1(integer) IS
 'Wakes the jobs whose signal has arrived or whose children have ended, copies the results of children, cancels or redrives them with '
 'their parent, and ends canceled jobs after their hooks.';
-
--- Returns when the first check is due, or NULL.
-CREATE OR REPLACE FUNCTION queen._next_check_at() RETURNS timestamptz
-LANGUAGE plpgsql STABLE AS $$
-BEGIN
-    RETURN least(
-        (SELECT k.due_at FROM queen.job_checks k WHERE k.item = 0 ORDER BY k.due_at LIMIT 1),
-        (SELECT k.due_at FROM queen.job_checks k WHERE k.item > 0 ORDER BY k.due_at LIMIT 1));
-END $$;
-
--- Returns the oldest due requests for jobs, as opposed to their children. The function is inlined.
-CREATE OR REPLACE FUNCTION queen._due_job_checks(p_now timestamptz) RETURNS SETOF queen.job_checks
-LANGUAGE sql STABLE AS $$
-    SELECT * FROM queen.job_checks k WHERE k.item = 0 AND k.due_at <= p_now ORDER BY k.due_at LIMIT 10000
-$$;
-
-/*
- * Runs due checks, and returns their number. Jobs have their own share, so that a signal need not wait for the children of
- * another job, nor for a bulk cancellation. Jobs and cancellations come last, because they lock cursors. With p_separately, a check
- * that fails is delayed, and the others continue.
- */
-CREATE OR REPLACE FUNCTION queen._run_checks(p_max_rows integer, p_separately boolean) RETURNS integer
-LANGUAGE plpgsql VOLATILE AS $$
-DECLARE
-    v_now timestamptz := clock_timestamp();
-    v_until timestamptz := v_now + interval '250 ms';
-    v_cancels_until timestamptz;
-    k queen.job_checks;
-    v_parents queen._journal_key[];
-    v_count integer := 0;
-BEGIN
-    -- A loop, so that it can stop at the time limit.
-    FOR k IN
-        (SELECT DISTINCT ON (d.partition_id, d."offset", d.name, d.item) d.*
-         FROM (SELECT * FROM queen.job_checks x WHERE x.item > 0 AND x.due_at <= v_now ORDER BY x.due_at LIMIT p_max_rows) d)
-        UNION ALL
-        (SELECT DISTINCT ON (d.partition_id, d."offset", d.name) d.*
-         FROM (SELECT * FROM queen._due_job_checks(v_now) x WHERE x.name <> 'on_cancel' LIMIT p_max_rows) d)
-        UNION ALL
-        (SELECT DISTINCT ON (d.partition_id, d."offset") d.*
-         FROM (SELECT * FROM queen._due_job_checks(v_now) x WHERE x.name = 'on_cancel' LIMIT p_max_rows) d)
-    LOOP
-        IF k.item = 0 AND k.name = 'on_cancel' THEN
-            v_cancels_until := coalesce(v_cancels_until, clock_timestamp() + interval '250 ms');
-        END IF;
-        CONTINUE WHEN v_count > 0
-            AND clock_timestamp() > coalesce(v_cancels_until, v_until + CASE WHEN k.item = 0 THEN interval '250 ms' ELSE '0' END);
-        v_count := v_count + 1;
-        v_parents := CASE WHEN k.item > 0 THEN array_append(v_parents, ROW(k.partition_id, k."offset")::queen._journal_key)
-            ELSE v_parents END;
-        IF NOT p_separately THEN
-            PERFORM queen._run_check(k);
-            CONTINUE;
-        END IF;
-        BEGIN
-            PERFORM queen._run_check(k);
-        EXCEPTION WHEN OTHERS THEN
-            IF sqlstate <> '55P03' THEN
-                RAISE WARNING 'the check of the job at offset % of partition % failed, and will be repeated: %',
-                    k."offset", k.partition_id, sqlerrm;
-            END IF;
-            UPDATE queen.job_checks d SET due_at = clock_timestamp() + least(greatest(v_now - d.since, '200 ms'), '1 minute')
-            WHERE d.ctid = ANY (ARRAY(
-                SELECT x.ctid FROM queen.job_checks x
-                WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.name = k.name AND x.item = k.item
-                  AND (x.due_at <= v_now) IS TRUE
-                FOR UPDATE SKIP LOCKED));
-        END;
-    END LOOP;
-    -- A later transaction takes these, when a parent's worker can see the results that this one has copied.
-    INSERT INTO queen.job_checks (partition_id, "offset") SELECT DISTINCT p.partition_id, p."offset" FROM unnest(v_parents) p;
-    INSERT INTO queen.job_checks (partition_id, "offset", name)
-    SELECT p.partition_id, p."offset", 'rewind' FROM (SELECT DISTINCT * FROM unnest(v_parents)) p
-    WHERE (SELECT true FROM queen._forgotten_spawns(p.partition_id, p."offset") LIMIT 1);
-    RETURN v_count;
-END $$;
-
--- Replaces all requests for the job or child of k with the next one, if that is needed.
-CREATE OR REPLACE FUNCTION queen._run_check(k queen.job_checks) RETURNS void
-LANGUAGE plpgsql VOLATILE AS $$
-DECLARE
-    v_timers text[]; -- those of the duplicates of a child
-BEGIN
-    WITH taken AS (
-        DELETE FROM queen.job_checks d WHERE d.ctid = ANY (ARRAY(
-            SELECT x.ctid FROM queen.job_checks x
-            WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.name = k.name AND (x.item BETWEEN k.item AND k.item)
-            FOR UPDATE SKIP LOCKED))
-        RETURNING d.since, d.cancels, d.redrives, d.timer_reference
-    )
-    SELECT coalesce(max(t.since), k.since), coalesce(bool_or(t.cancels), false), bool_or(t.redrives),
-        array_agg(t.timer_reference) FILTER (WHERE k.item > 0 AND t.timer_reference IS NOT NULL)
-    INTO k.since, k.cancels, k.redrives, v_timers FROM taken t;
-    IF v_timers IS NOT NULL THEN
-        PERFORM queen._share_child(k, t.reference) FROM unnest(v_timers) t (reference);
-        k.timer_reference := NULL;
-    END IF;
-    k.redriven := false;
-    k.due_at := clock_timestamp() + least(greatest(clock_timestamp() - k.since, '20 ms'), '1 hour');
-    k := CASE WHEN k.item > 0 THEN queen._follow_child(k) WHEN k.name = 'on_cancel' THEN queen._check_cancellation(k)
-        WHEN k.name = 'rewind' THEN queen._check_rewind(k) WHEN k.name = 'locked_cursor' THEN queen._check_locked_cursor(k)
-        WHEN k.timer_reference IS NULL THEN queen._check_job(k) ELSE queen._check_early_signals(k) END;
-    IF k.due_at IS NOT NULL THEN
-        INSERT INTO queen.job_checks SELECT k.*;
-    END IF;
-END $$;
