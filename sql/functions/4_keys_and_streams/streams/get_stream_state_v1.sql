@@ -1,8 +1,10 @@
 /*
  * Reads the state of a query for a caller that cannot decrypt it, and would take an envelope for the value.
  *
- * Bounds:    as log_get_stream_state_v1. In a queue that has been encrypted, also the query's keys up to the first envelope.
- * Raises:    QN409 for encrypted state; as log_get_stream_state_v1.
+ * Bounds:    one lookup for each of p_keys, or else the query's keys in the partition that have the prefix. In a queue
+ *            that has been encrypted, also the query's keys up to the first envelope.
+ * Raises:    QN400 if p_keys is not a list; QN404 unless the partition belongs to the tenant; QN409 for encrypted
+ *            state.
  */
 CREATE OR REPLACE FUNCTION queen.get_stream_state_v1(
     p_query_id uuid,

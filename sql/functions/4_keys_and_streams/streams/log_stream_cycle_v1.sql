@@ -3,12 +3,14 @@
  * no ack. A cycle without an ack that pushes and only deletes state emits closed windows; it fails if a key is already
  * gone, so that a retry or a second worker cannot emit them again.
  *
- * Locks:     as _reserve_ruled_keys and _lock_stream_state, then the cursor. p_lock_timeout_ms limits each wait until the
- *            transaction ends.
+ * Locks:     the unique keys of the pushed jobs; the query FOR KEY SHARE; the advisory lock of its state in the
+ *            partition; missing queues and partitions; the partitions in id order; the cursor. p_lock_timeout_ms limits
+ *            each wait until the transaction ends.
  * Isolation: READ COMMITTED only.
  * Bounds:    the items of the call and the leased batch.
- * Raises:    QN400 for an invalid argument; QN404 as _lock_stream_state; QN409 as _stream_ack, as
- *            _stream_push_results, as _check_stream_state, as _write_stream_state, or for a key that is already gone.
+ * Raises:    QN400 for an invalid argument; QN404 unless the partition and the query belong to the tenant; QN409 for an
+ *            ack without a live lease or outside of its batch, for a push or state whose encryption does not match its
+ *            queue, and for a key that has changed or is already gone.
  */
 CREATE OR REPLACE FUNCTION queen.log_stream_cycle_v1(
     p_query_id uuid,

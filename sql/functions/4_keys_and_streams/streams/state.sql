@@ -16,8 +16,8 @@ END $$;
  * Takes the locks for writing a query's state in a partition and for pushing to the given sinks. Returns the name of
  * the source queue.
  *
- * Locks:     the query FOR KEY SHARE, against a reset; _stream_state_lock; then as _lock_transaction, whose lock on
- *            the source partition excludes its deletion.
+ * Locks:     the query FOR KEY SHARE, against a reset; _stream_state_lock; missing queues and partitions; then the
+ *            partitions in id order. The lock on the source partition excludes its deletion.
  * Isolation: READ COMMITTED only.
  * Raises:    QN404 unless the partition and the query belong to the tenant.
  */

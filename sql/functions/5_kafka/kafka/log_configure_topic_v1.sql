@@ -1,7 +1,7 @@
 /*
  * Creates a topic, or adds partitions to one or changes its settings. For p_settings, see _change_topic_settings.
  *
- * Locks:     the topic's advisory lock, so that only one session creates it; then as configure_queue_v1.
+ * Locks:     the topic's advisory lock, so that only one session creates it; then the queue row FOR NO KEY UPDATE.
  * Isolation: READ COMMITTED only.
  * Bounds:    one queue and its new partitions.
  */

@@ -2,7 +2,7 @@
  * Returns one row for each requested topic, in order, or all topics if p_topics is NULL. A NULL name stands for the id
  * at its position.
  *
- * Locks:     with p_create, as log_configure_topic_v1.
+ * Locks:     with p_create, the advisory lock and the queue row of each topic that it creates.
  * Isolation: READ COMMITTED only, if a topic is created.
  * Bounds:    the requested topics, or the queues of the tenant. At most 100 topics are created; clients ask again for
  *            the others.

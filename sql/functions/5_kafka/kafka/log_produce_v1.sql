@@ -6,9 +6,10 @@
  * of each batch's timestamps. A negative sequence continues the batch that the caller has just stored in the same
  * database transaction, which must roll back unless all parts are stored.
  *
- * Locks:     the partitions in id order, FOR NO KEY UPDATE; then as _check_sequence. Or as _kafka_stage_batch.
+ * Locks:     the partitions in id order, FOR NO KEY UPDATE, or for a batch of a transaction the transactional id's row;
+ *            then the producer's row.
  * Isolation: READ COMMITTED only.
- * Raises:    QN400 for mismatched arrays or at another isolation level; as _lock_partitions.
+ * Raises:    QN400 for mismatched arrays or at another isolation level; 40001 if a partition is deleted concurrently.
  */
 CREATE OR REPLACE FUNCTION queen.log_produce_v1(
     p_topics text[],

@@ -2,7 +2,8 @@
  * Makes a segment begin at p_offset, by dividing the one that contains it. Both parts have the same timestamp, so the
  * caller must hide the first in the same transaction. The second stores its ids, which no longer follow from id_base.
  *
- * Locks:     the caller must have locked the partition row in an earlier statement; then as _split_compaction_state.
+ * Locks:     the caller must have locked the partition row in an earlier statement; then its row of log_compaction,
+ *            SKIP LOCKED.
  * Isolation: READ COMMITTED.
  * Bounds:    one segment.
  */
@@ -87,7 +88,7 @@ END $$;
 /*
  * Moves what the compactor knows about the second part of a segment to its new base offset.
  *
- * Locks:     as _try_lock_compaction.
+ * Locks:     the partition row FOR KEY SHARE, then its row of log_compaction FOR UPDATE, both SKIP LOCKED.
  * Raises:    55P03 if the partition is being compacted.
  */
 CREATE OR REPLACE FUNCTION queen._split_compaction_state(p_base_offset bigint, r_rest queen.log_segments) RETURNS void

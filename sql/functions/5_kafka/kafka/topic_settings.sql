@@ -63,7 +63,7 @@ $$;
  * Applies an array of objects with name, value and operation: 0 sets, 1 restores the default, and 2 and 3 add to and
  * remove from a list.
  *
- * Locks:     as configure_queue_v1.
+ * Locks:     the queue row FOR NO KEY UPDATE.
  * Raises:    QN400 for an unknown setting or an invalid value.
  */
 CREATE OR REPLACE FUNCTION queen._change_topic_settings(p_tenant_id uuid, p_topic text, p_changes jsonb) RETURNS void

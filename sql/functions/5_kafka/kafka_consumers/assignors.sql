@@ -4,7 +4,8 @@
  * That takes time in proportion to the partitions, during which the group is locked. So a large group waits 0.1 ms per
  * partition before it does so again, and members that start together share the work. Until then the old targets apply.
  *
- * Locks:     as _kafka_claim_queues and _kafka_release_queues.
+ * Locks:     the caller holds the group's row. Then the queues that it claims, FOR NO KEY UPDATE in id order, and
+ *            without waiting the queues and subscriptions that it gives up.
  * Bounds:    the partitions of the group; with the uniform assignor and differing subscriptions, ten times per pool.
  */
 CREATE OR REPLACE FUNCTION queen._kafka_assign(r_group queen.kafka_groups) RETURNS queen.kafka_groups

@@ -4,10 +4,12 @@
  * p_topic_ids and p_partitions list the partitions that the member is reading. p_server_id and p_report_ms are as in
  * log_kafka_heartbeat_v1: with them, a heartbeat that changes nothing neither locks the group nor writes its rows.
  *
- * Locks:     if there is something to write, as _kafka_lock_group and _kafka_assign; then as _kafka_renew_session.
+ * Locks:     if there is something to write, the group's row, the queues that it claims or gives up, and one of its
+ *            activity rows; last, the server's advisory lock.
  * Isolation: READ COMMITTED only.
- * Bounds:    the members and topics of the group; as _kafka_assign for the first heartbeat of a generation.
- * Raises:    QN400 for mismatched arrays; 55P03 if a lock is unavailable for 5 s; QN403 as _tenant.
+ * Bounds:    the members and topics of the group; for the first heartbeat of a generation, also its partitions.
+ * Raises:    QN400 for mismatched arrays; 55P03 if a lock is unavailable for 5 s; QN403 if the session may not act for
+ *            the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_kafka_consumer_heartbeat_v1(
     p_group text,

@@ -2,10 +2,10 @@
  * Answers ConsumerGroupDescribe for one group. As in Kafka, a classic group is not found, and a member's partitions
  * include those that it has yet to give up.
  *
- * Locks:     as _kafka_lock_group.
+ * Locks:     the group's row, and without waiting the queues and subscriptions that it gives up.
  * Isolation: READ COMMITTED only.
  * Bounds:    the members and partitions of the group.
- * Raises:    55P03 if a lock is unavailable for 5 s; QN403 as _tenant.
+ * Raises:    55P03 if a lock is unavailable for 5 s; QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_kafka_describe_consumers_v1(
     p_group text,

@@ -3,7 +3,8 @@
  * One that workers are using, or on which the group has controls, is held back, and reason says so. A join is refused
  * for such a topic, so this concerns those that appear or are subscribed to later.
  *
- * Bounds:    one index lookup per topic, and as _has_native_consumers for one that the group has not claimed.
+ * Bounds:    one index lookup per topic. For one that the group has not claimed, also a search for its live leases and
+ *            recent pops.
  */
 CREATE OR REPLACE FUNCTION queen._kafka_assignable_topics(r_group queen.kafka_groups)
 RETURNS TABLE (ids uuid[], names text[], sizes integer[], hash text, reason text)

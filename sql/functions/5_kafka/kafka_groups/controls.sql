@@ -72,7 +72,7 @@ END $$;
 /*
  * Records a commit that comes from no member, at most once a minute.
  *
- * Locks:     as _lock_activity_row.
+ * Locks:     one of the group's activity rows. Never waits.
  */
 CREATE OR REPLACE FUNCTION queen._kafka_record_commit(p_queue_id uuid, p_group text) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$

@@ -41,7 +41,7 @@ END $$;
  * Stores the member of an accepted join under r_join.member_id, and starts a rebalance if the join needs one.
  * p_known_id is the id that the member had until now, or NULL. It differs if a static member has restarted.
  *
- * Locks:     the caller holds the group's row; then as _kafka_claim_queues.
+ * Locks:     the caller holds the group's row; then the queues that it claims, FOR NO KEY UPDATE in id order.
  */
 CREATE OR REPLACE FUNCTION queen._kafka_join(
     r_group queen.kafka_groups,

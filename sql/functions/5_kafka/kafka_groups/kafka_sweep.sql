@@ -3,7 +3,8 @@
  * Deletes the rows of groups that have been empty for an hour; their cursors stay. For all tenants, it also deletes
  * those of servers that have had no members for as long. Returns the groups visited.
  *
- * Locks:     up to p_max_groups groups, SKIP LOCKED, and as _kafka_release_queues. Never waits.
+ * Locks:     up to p_max_groups groups, and the queues and subscriptions that they give up, all SKIP LOCKED. Never
+ *            waits.
  * Bounds:    one scan of the groups and their members.
  */
 CREATE OR REPLACE FUNCTION queen._kafka_sweep(p_tenant_id uuid, p_max_groups integer) RETURNS integer

@@ -2,7 +2,8 @@
  * Locks a group's row and applies the transitions that are due. Returns NULL fields if there is no row, unless
  * p_create is true.
  *
- * Locks:     the group's row, which comes before advisory locks and queues; then as _kafka_release_queues.
+ * Locks:     the group's row, which comes before advisory locks and queues; then without waiting the queues and
+ *            subscriptions that it gives up.
  * Raises:    QN400 at an isolation level other than READ COMMITTED.
  */
 CREATE OR REPLACE FUNCTION queen._kafka_lock_group(p_tenant_id uuid, p_group text, p_create boolean DEFAULT false)

@@ -2,9 +2,10 @@
  * Continues a JoinGroup that is waiting. It returns the generation that the member has joined even if the next
  * rebalance has begun, as if the answer had been sent at once.
  *
- * Locks:     as _kafka_lock_group, at most once a second while the member must wait.
+ * Locks:     the group's row, and without waiting the queues and subscriptions that it gives up; at most once a second
+ *            while the member must wait.
  * Isolation: READ COMMITTED only.
- * Raises:    55P03 if a lock is unavailable for 5 s; QN403 as _tenant.
+ * Raises:    55P03 if a lock is unavailable for 5 s; QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_kafka_await_join_v1(
     p_group text,

@@ -3,10 +3,14 @@
  * commit without a generation comes from a consumer that assigns itself partitions, or from an administrator.
  * With a transactional id, it answers TxnOffsetCommit, and the cursors move only when that transaction commits.
  *
- * Locks:     as _kafka_lock_transaction, _kafka_lock_group, _kafka_claim_queues, _kafka_lock_cursors and _touch_group.
- * Bounds:    a few index lookups per element, and as _has_native_consumers for a topic that the group has not claimed.
+ * Locks:     the row of the transactional id, if there is one; the group's row; the queues that it claims, FOR NO KEY
+ *            UPDATE in id order; the (tenant, group) advisory lock; partitions without a cursor FOR KEY SHARE; the
+ *            cursors in id order; one of the group's activity rows.
+ * Bounds:    a few index lookups per element. For a topic that the group has not claimed, also a search for its live
+ *            leases and recent pops.
  * Isolation: READ COMMITTED only.
- * Raises:    QN400 for mismatched arrays; 55P03 if a lock is unavailable for 5 s; QN403 as _tenant.
+ * Raises:    QN400 for mismatched arrays; 55P03 if a lock is unavailable for 5 s; QN403 if the session may not act for
+ *            the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_kafka_commit_offsets_v1(
     p_group text,

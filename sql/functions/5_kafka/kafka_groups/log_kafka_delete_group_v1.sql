@@ -2,9 +2,9 @@
  * Answers DeleteGroups for one group. It deletes the group from topics only, because Kafka clients do not see the other
  * queues on which the name may be in use.
  *
- * Locks:     as _kafka_lock_group, then as delete_consumer_group_v1 for each topic.
+ * Locks:     the group's row; then for each topic the group's advisory locks, its subscriptions and its cursors.
  * Isolation: READ COMMITTED only.
- * Raises:    55P03 if a lock is unavailable for 5 s; QN403 as _tenant.
+ * Raises:    55P03 if a lock is unavailable for 5 s; QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_kafka_delete_group_v1(
     p_group text,

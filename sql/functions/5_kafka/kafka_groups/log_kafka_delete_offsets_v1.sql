@@ -1,9 +1,11 @@
 /*
  * Answers OffsetDelete, with a row for each element. If the whole request is refused, it has one row with the item -1.
  *
- * Locks:     as _kafka_lock_group, then as _kafka_lock_cursors.
+ * Locks:     the group's row; the (tenant, group) advisory lock; partitions without a cursor FOR KEY SHARE; the cursors
+ *            in id order.
  * Isolation: READ COMMITTED only.
- * Raises:    QN400 for mismatched arrays; 55P03 if a lock is unavailable for 5 s; QN403 as _tenant.
+ * Raises:    QN400 for mismatched arrays; 55P03 if a lock is unavailable for 5 s; QN403 if the session may not act for
+ *            the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_kafka_delete_offsets_v1(
     p_group text,

@@ -2,9 +2,9 @@
  * Answers DescribeGroups for one group. As in Kafka, an unknown group or one of the type consumer is Dead, and only a
  * stable one shows its protocol, metadata and assignments. A group that only native consumers use is Empty.
  *
- * Locks:     as _kafka_lock_group.
+ * Locks:     the group's row, and without waiting the queues and subscriptions that it gives up.
  * Isolation: READ COMMITTED only.
- * Raises:    55P03 if a lock is unavailable for 5 s; QN403 as _tenant.
+ * Raises:    55P03 if a lock is unavailable for 5 s; QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_kafka_describe_group_v1(
     p_group text,

@@ -10,7 +10,7 @@
  * Locks:     with p_require_stable, as _kafka_expire_staged_offsets.
  * Isolation: any; one statement reads the cursors and the staged offsets.
  * Bounds:    a few index lookups per partition.
- * Raises:    QN400 for mismatched arrays; QN403 as _tenant.
+ * Raises:    QN400 for mismatched arrays; QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_kafka_fetch_offsets_v1(
     p_group text,

@@ -3,10 +3,11 @@
  * heartbeat arrives within p_report_ms. If that is sooner than the session timeout, the heartbeats of a stable group
  * neither lock it nor write its rows; see kafka_sessions.sql.
  *
- * Locks:     as _kafka_lock_group if there is something to write, then as _kafka_renew_session.
+ * Locks:     the group's row and one of its activity rows, if there is something to write; last, the server's advisory
+ *            lock.
  * Isolation: READ COMMITTED only.
  * Bounds:    the members of the group.
- * Raises:    55P03 if a lock is unavailable for 5 s; QN403 as _tenant.
+ * Raises:    55P03 if a lock is unavailable for 5 s; QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_kafka_heartbeat_v1(
     p_group text,

@@ -4,9 +4,9 @@
  * result is false, the commit decides.
  *
  * Isolation: READ COMMITTED only.
- * Bounds:    the members of the group and a few index lookups per element; without a generation, also as
- *            _has_native_consumers.
- * Raises:    QN400 for mismatched arrays; QN403 as _tenant.
+ * Bounds:    the members of the group and a few index lookups per element; without a generation, also a search for the
+ *            group's live leases and recent pops.
+ * Raises:    QN400 for mismatched arrays; QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_kafka_is_committed_v1(
     p_group text,

@@ -4,9 +4,10 @@
  * and retries does not leave members behind. The first rebalance of an empty group waits until no member has been added
  * for p_initial_delay_ms, or until its deadline, so that members that start together get their partitions at once.
  *
- * Locks:     as _kafka_lock_group, then as _kafka_claim_queues.
+ * Locks:     the group's row, then the queues that it claims, FOR NO KEY UPDATE in id order.
  * Isolation: READ COMMITTED only.
- * Raises:    QN400 for mismatched arrays; 55P03 if a lock is unavailable for 5 s; QN403 as _tenant.
+ * Raises:    QN400 for mismatched arrays; 55P03 if a lock is unavailable for 5 s; QN403 if the session may not act for
+ *            the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_kafka_join_group_v1(
     p_group text,

@@ -1,9 +1,10 @@
 /*
  * Answers LeaveGroup, with a row for each member. An administrator names a static member by its instance id alone.
  *
- * Locks:     as _kafka_lock_group.
+ * Locks:     the group's row, and without waiting the queues and subscriptions that it gives up.
  * Isolation: READ COMMITTED only.
- * Raises:    QN400 for mismatched arrays; 55P03 if a lock is unavailable for 5 s; QN403 as _tenant.
+ * Raises:    QN400 for mismatched arrays; 55P03 if a lock is unavailable for 5 s; QN403 if the session may not act for
+ *            the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_kafka_leave_group_v1(
     p_group text,

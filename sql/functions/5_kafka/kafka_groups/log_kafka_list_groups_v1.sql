@@ -2,10 +2,10 @@
  * Answers ListGroups. The result includes the groups that only have cursors on topics, as Empty. p_states is a filter
  * that ignores case.
  *
- * Locks:     as _kafka_sweep.
+ * Locks:     the groups whose transitions are due, and the queues and subscriptions that they give up. Never waits.
  * Isolation: READ COMMITTED only.
  * Bounds:    the tenant's groups and their members.
- * Raises:    QN403 as _tenant.
+ * Raises:    QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_kafka_list_groups_v1(
     p_states text[] DEFAULT NULL,

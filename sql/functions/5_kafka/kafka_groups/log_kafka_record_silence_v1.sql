@@ -5,7 +5,7 @@
  *
  * Locks:     the member's row, SKIP LOCKED. Never waits.
  * Isolation: READ COMMITTED only.
- * Raises:    QN403 as _tenant.
+ * Raises:    QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_kafka_record_silence_v1(
     p_group text,

@@ -2,9 +2,11 @@
  * Answers SyncGroup. The leader passes an element of p_assignments for each of p_member_ids. A follower that must wait
  * for them repeats the call, which keeps it alive.
  *
- * Locks:     as _kafka_lock_group, at most once a second while the member must wait; then as _kafka_claim_queues.
+ * Locks:     the group's row, at most once a second while the member must wait; then the queues that it claims, FOR NO
+ *            KEY UPDATE in id order.
  * Isolation: READ COMMITTED only.
- * Raises:    QN400 for mismatched arrays; 55P03 if a lock is unavailable for 5 s; QN403 as _tenant.
+ * Raises:    QN400 for mismatched arrays; 55P03 if a lock is unavailable for 5 s; QN403 if the session may not act for
+ *            the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_kafka_sync_group_v1(
     p_group text,

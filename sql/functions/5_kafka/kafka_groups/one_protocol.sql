@@ -80,7 +80,7 @@ END $$;
  * wait there. The hash stays in a queue row that is locked. That only makes the group's pops check in vain. A classic
  * group keeps its claim on a deleted queue until _kafka_advance has noticed it and removed the subscribers.
  *
- * Locks:     those queues, FOR NO KEY UPDATE SKIP LOCKED; then as _kafka_unsubscribe.
+ * Locks:     those queues, FOR NO KEY UPDATE SKIP LOCKED; then without waiting the subscriptions that it ends.
  */
 CREATE OR REPLACE FUNCTION queen._kafka_release_queues(r_group queen.kafka_groups) RETURNS queen.kafka_groups
 LANGUAGE plpgsql VOLATILE AS $$
@@ -108,8 +108,8 @@ END $$;
  * positions in memory and would overwrite the change, so they are removed or fenced. They then join again and read the
  * cursors. The offsets of an open transaction would overwrite it too, so that can no longer commit.
  *
- * Locks:     as _kafka_lock_group, if a topic is affected. A missing row is created, so that the group's first join
- *            also waits for the change.
+ * Locks:     the group's row, if a topic is affected. A missing row is created, so that the group's first join also
+ *            waits for the change.
  */
 CREATE OR REPLACE FUNCTION queen._kafka_evict(p_tenant_id uuid, p_group text, p_queue text) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$

@@ -14,7 +14,8 @@ $$;
 /*
  * Renews a session if that needs neither the group's lock nor a change of its rows, and reports whether it has.
  *
- * Locks:     as _kafka_advance_server.
+ * Locks:     the server's advisory lock, if its seen_until must advance. The caller must not wait for another lock
+ *            afterwards.
  */
 CREATE OR REPLACE FUNCTION queen._kafka_renew_unlocked(
     r_group queen.kafka_groups,
@@ -38,7 +39,8 @@ END $$;
 /*
  * Renews the session of a member of a locked group.
  *
- * Locks:     as _touch_group, then as _kafka_advance_server.
+ * Locks:     one of the group's activity rows; then the server's advisory lock, if its seen_until must advance. The
+ *            caller must not wait for another lock afterwards.
  */
 CREATE OR REPLACE FUNCTION queen._kafka_renew_session(
     r_group queen.kafka_groups,

@@ -51,7 +51,7 @@ END $$;
  * Is _kafka_lock_transaction for a request that names its producer. If a failover has lost the InitProducerId that made
  * this producer, it is restored. It would otherwise count as fenced or expired, and Flink would discard its commit.
  *
- * Locks:     as _kafka_lock_transaction.
+ * Locks:     the transactional id's row.
  */
 CREATE OR REPLACE FUNCTION queen._kafka_lock_producer(
     p_tenant_id uuid,

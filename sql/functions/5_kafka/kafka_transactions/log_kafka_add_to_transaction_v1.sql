@@ -2,9 +2,10 @@
  * Answers AddPartitionsToTxn, or if p_topics is NULL AddOffsetsToTxn, and so opens a transaction if none is open. It
  * returns a row for each unknown partition, or one with the item -1 if the request is refused. Either changes nothing.
  *
- * Locks:     as _kafka_lock_transaction.
+ * Locks:     the transactional id's row.
  * Isolation: READ COMMITTED only.
- * Raises:    QN400 for mismatched arrays; 55P03 if a lock is unavailable for 5 s; QN403 as _tenant.
+ * Raises:    QN400 for mismatched arrays; 55P03 if a lock is unavailable for 5 s; QN403 if the session may not act for
+ *            the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_kafka_add_to_transaction_v1(
     p_transactional_id text,

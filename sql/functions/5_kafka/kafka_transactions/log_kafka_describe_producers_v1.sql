@@ -6,7 +6,7 @@
  * stands for it. They cannot get a lower one.
  *
  * Bounds:    up to p_max_rows producers of each partition, and the staged batches of those that are returned.
- * Raises:    QN400 for mismatched arrays; QN403 as _tenant.
+ * Raises:    QN400 for mismatched arrays; QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_kafka_describe_producers_v1(
     p_topics text[],

@@ -2,7 +2,7 @@
  * Answers DescribeTransactions, with a row for each id in order. The partitions of a deleted topic are left out.
  *
  * Bounds:    an index lookup for each id, and two for each partition of its open transaction.
- * Raises:    QN400 for an array with several dimensions; QN403 as _tenant.
+ * Raises:    QN400 for an array with several dimensions; QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_kafka_describe_transactions_v1(
     p_transactional_ids text[],

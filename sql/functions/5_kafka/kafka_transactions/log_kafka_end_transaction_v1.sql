@@ -9,10 +9,12 @@
  * Flink's job. Java clients that know the code abort, and older ones stop. The listener changes it for other clients.
  * p_lossless_failover declares that no failover has lost anything.
  *
- * Locks:     as _kafka_lock_transaction and _kafka_prepare_commit, then as _kafka_store_cursors.
+ * Locks:     the transactional id's row. For a commit, then the groups in name order, their advisory locks, the
+ *            partitions in id order and the cursors.
  * Bounds:    time in proportion to the size of the transaction; memory for 4 MiB of it and one batch.
  * Isolation: READ COMMITTED only.
- * Raises:    55P03 if a lock is unavailable for 5 s; 40001 as _lock_partitions; QN403 as _tenant.
+ * Raises:    55P03 if a lock is unavailable for 5 s; 40001 if a partition is deleted concurrently; QN403 if the session
+ *            may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_kafka_end_transaction_v1(
     p_transactional_id text,

@@ -3,9 +3,9 @@
  * open transaction and raises the epoch, which fences the earlier producer. A producer that is recovering from an error
  * passes its id and epoch, and is refused if it has been fenced itself.
  *
- * Locks:     as _kafka_lock_transaction.
+ * Locks:     the transactional id's row.
  * Isolation: READ COMMITTED only.
- * Raises:    55P03 if a lock is unavailable for 5 s; QN403 as _tenant.
+ * Raises:    55P03 if a lock is unavailable for 5 s; QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_kafka_init_producer_v1(
     p_transactional_id text DEFAULT NULL,

@@ -3,7 +3,7 @@
  * negative, only the transactions that have been open for longer are listed.
  *
  * Bounds:    one scan of the tenant's transactional ids.
- * Raises:    QN400 for an array that is not a list; QN403 as _tenant.
+ * Raises:    QN400 for an array that is not a list; QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_kafka_list_transactions_v1(
     p_states text[] DEFAULT NULL,

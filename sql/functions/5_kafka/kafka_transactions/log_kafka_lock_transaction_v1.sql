@@ -5,9 +5,9 @@
  * A commit takes time in proportion to its size, and would fail at every attempt if it exceeded statement_timeout. So
  * the function multiplies that setting for the caller's later statements, and returns the factor.
  *
- * Locks:     as _kafka_lock_transaction.
+ * Locks:     the transactional id's row.
  * Isolation: READ COMMITTED only.
- * Raises:    55P03 if the lock is unavailable for 5 s; QN403 as _tenant.
+ * Raises:    55P03 if the lock is unavailable for 5 s; QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_kafka_lock_transaction_v1(
     p_transactional_id text,

@@ -1,7 +1,8 @@
 /*
  * Keeps a batch until its transaction ends. r_out is the batch's result if it is accepted.
  *
- * Locks:     as _kafka_lock_transaction, which also stands for the partition's lock in _check_sequence.
+ * Locks:     the transactional id's row, which replaces the partition's lock that _check_sequence requires; then the
+ *            producer's row.
  */
 CREATE OR REPLACE FUNCTION queen._kafka_stage_batch(
     r_out queen.produce_row,

@@ -2,8 +2,8 @@
  * Reports whether the payloads of a queue name their tasks, as Django's do. No definition records that, so it goes by the
  * statistics and by a few jobs of each kind.
  *
- * Bounds:    as _has_functions; one timer and one dead letter.
- * Raises:    QN403 as _tenant.
+ * Bounds:    the last segments of three partitions, one timer and one dead letter.
+ * Raises:    QN403 if the role has lost its tenant mapping.
  */
 CREATE OR REPLACE FUNCTION queen.log_is_shared_queue_v1(p_queue text) RETURNS boolean
 LANGUAGE plpgsql STABLE SECURITY DEFINER

@@ -3,7 +3,7 @@
  * view searches for each state separately. With a new time for each search, a job could be in two states or in none.
  *
  * Bounds:    the tenant's tasks.
- * Raises:    QN403 as _tenant.
+ * Raises:    QN403 if the role has lost its tenant mapping.
  */
 CREATE OR REPLACE FUNCTION queen.log_list_task_queues_v1() RETURNS SETOF queen._task_queue
 LANGUAGE plpgsql STABLE SECURITY DEFINER ROWS 10

@@ -2,8 +2,8 @@
  * Returns the rows of task_status. It has the stored counts, because the health is judged by them.
  *
  * Isolation: any; one statement.
- * Bounds:    as _judged_tasks; the timers and schedules of the tenant's tasks.
- * Raises:    QN403 as _tenant.
+ * Bounds:    the stored counts, recent history, workers, timers and schedules of the tenant's tasks.
+ * Raises:    QN403 if the role has lost its tenant mapping.
  */
 CREATE OR REPLACE FUNCTION queen.log_list_task_status_v1() RETURNS SETOF queen._task_status_row
 LANGUAGE plpgsql STABLE SECURITY DEFINER ROWS 100

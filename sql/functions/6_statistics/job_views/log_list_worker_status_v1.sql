@@ -2,7 +2,7 @@
  * Returns the rows of worker_status, which are the workers of list_workers_v1.
  *
  * Bounds:    the tenant's workers.
- * Raises:    QN403 as _tenant.
+ * Raises:    QN403 if the role has lost its tenant mapping.
  */
 CREATE OR REPLACE FUNCTION queen.log_list_worker_status_v1() RETURNS SETOF queen._worker_status_row
 LANGUAGE plpgsql STABLE SECURITY DEFINER ROWS 100

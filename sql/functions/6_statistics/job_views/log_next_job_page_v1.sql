@@ -4,7 +4,8 @@
  *
  * Isolation: any; all reads use one snapshot.
  * Bounds:    250 jobs, whose outputs have at most 16 MiB; about 10 MB of payloads, or one larger segment.
- * Raises:    as search_jobs_v1.
+ * Raises:    QN400 for an invalid state or cursor; QN404 for an unknown queue; QN403 if the role has lost its tenant
+ *            mapping.
  */
 CREATE OR REPLACE FUNCTION queen.log_next_job_page_v1(
     p_queue text, p_state text, p_first_partition text, p_last_partition text, p_as_of timestamptz, p_after text

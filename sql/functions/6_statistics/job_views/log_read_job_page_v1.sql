@@ -4,7 +4,7 @@
  *
  * Isolation: any; it must have the snapshot in which the page was found.
  * Bounds:    a few index lookups for each job; each segment once for each run.
- * Raises:    QN403 as _tenant, or if a run is of another tenant.
+ * Raises:    QN403 if the role has lost its tenant mapping, or if a run is of another tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_read_job_page_v1(p_part text, p_runs queen._job_run[], p_as_of timestamptz) RETURNS queen._job_columns
 LANGUAGE plpgsql STABLE SECURITY DEFINER

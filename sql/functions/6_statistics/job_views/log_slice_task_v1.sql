@@ -5,7 +5,7 @@
  *
  * Isolation: any; it must have the snapshot of the previous slices.
  * Bounds:    the index entries of the slice's partitions.
- * Raises:    QN403 as _tenant.
+ * Raises:    QN403 if the role has lost its tenant mapping.
  */
 CREATE OR REPLACE FUNCTION queen.log_slice_task_v1(p_queue text, p_first_partition text DEFAULT NULL, p_previous integer DEFAULT 2)
 RETURNS SETOF queen._job_slice

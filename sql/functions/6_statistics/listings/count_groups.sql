@@ -3,7 +3,7 @@
  * all. p_queue selects one queue.
  *
  * Isolation: any; one snapshot.
- * Bounds:    as _current_counts.
+ * Bounds:    partitions x groups rows, the open messages and the dead letters, except in ranges that have not changed.
  */
 CREATE OR REPLACE FUNCTION queen._count_groups(p_tenant_id uuid, p_at timestamptz, p_queue text DEFAULT NULL)
 RETURNS SETOF queen.group_stats

@@ -3,7 +3,8 @@
  * all partitions of the Kafka topics to which it is subscribed.
  *
  * Isolation: any; one statement.
- * Bounds:    as _partition_lags, for one group.
+ * Bounds:    the partitions that the group reads or that are unfinished, with their cursors and open messages; of a
+ *            wide queue, only as many as _lag_limit allows.
  * Raises:    QN400 for an invalid name.
  */
 CREATE OR REPLACE FUNCTION queen.get_consumer_group_v1(

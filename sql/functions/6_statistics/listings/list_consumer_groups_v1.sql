@@ -2,7 +2,8 @@
  * Returns the consumer groups as JSON, one entry per group and queue.
  *
  * Isolation: any; one statement.
- * Bounds:    as _too_large_to_count, and as _current_counts for the other queues.
+ * Bounds:    partitions x groups rows, the open messages and the dead letters, in at most _max_counted_partitions. The
+ *            largest queues beyond that have their stored counts.
  * Raises:    QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.list_consumer_groups_v1(

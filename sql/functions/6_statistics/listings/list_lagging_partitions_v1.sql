@@ -3,7 +3,8 @@
  * first.
  *
  * Isolation: any; one statement.
- * Bounds:    as _partition_lags.
+ * Bounds:    the unfinished partitions x groups, and their open messages; of a wide queue, only as many as _lag_limit
+ *            allows.
  * Raises:    QN400 for a negative lag; QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.list_lagging_partitions_v1(

@@ -2,7 +2,8 @@
  * Builds the response of GET /api/v1/resources/queues.
  *
  * Isolation: any; one statement.
- * Bounds:    as log_queue_stats_all_v1.
+ * Bounds:    the unfinished partitions, up to _max_counted_partitions; the largest queues beyond that have their stored
+ *            counts. With p_cached, one row per queue.
  * Raises:    QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.list_queues_v1(

@@ -2,7 +2,8 @@
  * Returns one row of counts per queue, newest first.
  *
  * Isolation: any; one statement.
- * Bounds:    as _too_large_to_count, and as _queue_totals for the other queues; with p_cached, one row per queue.
+ * Bounds:    the unfinished partitions, up to _max_counted_partitions; the largest queues beyond that have their stored
+ *            counts. With p_cached, one row per queue.
  * Raises:    QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_queue_stats_all_v1(

@@ -2,7 +2,8 @@
  * Returns the counts of each partition of a queue, with the formatted fields that get_queue_v1 and
  * get_queue_status_v1 share. The function is inlined; OFFSET 0 makes each value be computed once.
  *
- * Bounds:    as _backlog, plus the dead letters and two segment lookups per partition with pending messages.
+ * Bounds:    partitions x groups rows, the open messages and the dead letters; two segment lookups per partition with
+ *            pending messages.
  */
 CREATE OR REPLACE FUNCTION queen._partition_details(p_queue_id uuid) RETURNS TABLE (
     id uuid,

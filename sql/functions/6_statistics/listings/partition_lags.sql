@@ -70,7 +70,7 @@ $$;
  * Returns how many rows _partition_lags has at most for a queue, or NULL if it has all. The limit is p_max_partitions in
  * a queue with more partitions, and at most _sample_size if the stored counts have too many rows to list.
  *
- * Bounds:    as _is_wide, and the groups of the queue.
+ * Bounds:    the groups of the queue, and about p_max_partitions index entries.
  */
 CREATE OR REPLACE FUNCTION queen._lag_limit(p_queue_id uuid, p_group text, p_max_partitions integer, p_pending_only boolean)
 RETURNS integer

@@ -4,7 +4,8 @@
  * and with p_stored so is the lag of groups.
  *
  * Isolation: any; one statement.
- * Bounds:    as _current_counts; with p_stored, one row per queue and group.
+ * Bounds:    partitions x groups rows, the open messages and the dead letters, except in ranges that have not changed.
+ *            With p_stored, one row per queue and group.
  */
 CREATE OR REPLACE FUNCTION queen.list_lag_v1(
     p_max_rows integer DEFAULT 1000,

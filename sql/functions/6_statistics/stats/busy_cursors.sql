@@ -3,7 +3,7 @@
  * queues without ranges are joined together, so that the planner can scan the cursors if that is cheaper.
  *
  * Isolation: any; one snapshot.
- * Bounds:    the cursors of the queues without ranges, and as _leased_cursors for the others.
+ * Bounds:    the cursors of the queues without ranges; of the others, the cursors and open messages in _scanned_ranges.
  */
 CREATE OR REPLACE FUNCTION queen._busy_cursors(p_now timestamptz) RETURNS SETOF queen.log_consumers
 LANGUAGE plpgsql STABLE ROWS 100

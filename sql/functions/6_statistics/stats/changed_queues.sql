@@ -38,7 +38,8 @@ END $$;
  *
  * Locks:     the caller holds the task's advisory lock.
  * Isolation: READ COMMITTED: count the queues in a later statement.
- * Bounds:    as _changed_logs; the groups, and the dead letters added since the previous call; as _changed_ranges.
+ * Bounds:    one index lookup per queue; the groups and ranges; the deletions, seeks and dead letters since the
+ *            previous call, and in queues with ranges the partitions written since then.
  */
 CREATE OR REPLACE FUNCTION queen._take_changed_queues() RETURNS uuid[]
 LANGUAGE plpgsql VOLATILE AS $$

@@ -2,7 +2,7 @@
  * Counts one range of a queue; see ranges.sql. Groups that have neither a cursor nor a lag in it are left out.
  *
  * Isolation: any; one snapshot.
- * Bounds:    as _count_queues, for the partitions of all queues in the range.
+ * Bounds:    the partitions of all queues in the range, with their cursors, open messages and dead letters.
  */
 CREATE OR REPLACE FUNCTION queen._count_range(p_queue_id uuid, p_first_id uuid, p_next_id uuid, p_at timestamptz)
 RETURNS queen.counted_ranges

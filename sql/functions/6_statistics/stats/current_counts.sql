@@ -3,7 +3,8 @@
  * all rows. A queue that has never been counted may be large.
  *
  * Isolation: any; one statement.
- * Bounds:    as _count_queues; unless the queues are small, also one row per queue and group.
+ * Bounds:    partitions x groups rows, the open messages and the dead letters; unless the queues are small, also one
+ *            row per queue and group.
  */
 CREATE OR REPLACE FUNCTION queen._count_whole_queues(p_queue_ids uuid[], p_at timestamptz)
 RETURNS TABLE (queues queen.queue_count_row[], groups queen.group_stats[])
@@ -43,8 +44,8 @@ END $$;
  * rates are 0.
  *
  * Isolation: any; one snapshot.
- * Bounds:    as _count_whole_queues; for a queue with ranges, as _ranges and as _count_range for those that have
- *            changed.
+ * Bounds:    partitions x groups rows, the open messages and the dead letters. Of a queue with ranges, only those in
+ *            the ranges that have changed.
  */
 CREATE OR REPLACE FUNCTION queen._current_counts(p_queue_ids uuid[], p_at timestamptz)
 RETURNS TABLE (queues queen.queue_count_row[], groups queen.group_stats[])

@@ -9,7 +9,7 @@ $$;
  * As in retention, idle groups delay nothing unless all groups are idle. The counts are current with p_current, and
  * otherwise those of the last statistics refresh.
  *
- * Bounds:    the groups of the queues; with p_current, as _current_counts.
+ * Bounds:    the groups of the queues. With p_current, it counts the queues.
  */
 CREATE OR REPLACE FUNCTION queen._group_holds(r_queues queen.queues[], p_current boolean) RETURNS TABLE (
     queue_id uuid,
@@ -55,7 +55,7 @@ $$;
  * Defines which group holds a queue's data: of those that delay completedRetentionSeconds, the one with the oldest
  * pending message. Returns a row for each of the given queues that has such a group.
  *
- * Bounds:    as _group_holds, for the queues in which the rule is in effect.
+ * Bounds:    the groups of the queues in which the rule is in effect. With p_current, it counts those queues.
  */
 CREATE OR REPLACE FUNCTION queen._held_by(r_queues queen.queues[], p_current boolean)
 RETURNS TABLE (queue_id uuid, consumer_group text, messages bigint)

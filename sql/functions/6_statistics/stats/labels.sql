@@ -2,7 +2,7 @@
  * Aggregates a tenant's queues by 'namespace' or 'task', omitting queues without that label.
  *
  * Isolation: any; one statement.
- * Bounds:    the queues of the tenant, and as _queue_totals for those with the label.
+ * Bounds:    the queues of the tenant, and the unfinished partitions of those with the label.
  */
 CREATE OR REPLACE FUNCTION queen._labels(
     p_kind text,

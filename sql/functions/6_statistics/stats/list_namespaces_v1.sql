@@ -2,7 +2,7 @@
  * Builds the response of GET /api/v1/resources/namespaces.
  *
  * Isolation: any; one statement.
- * Bounds:    as _labels.
+ * Bounds:    the tenant's queues, and the unfinished partitions of those that have such a label.
  * Raises:    QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.list_namespaces_v1(

@@ -4,7 +4,8 @@
  * Locks:     tries the task's advisory lock; after the scan, ranges (SKIP LOCKED) and stats rows in queue id order.
  *            Takes no queue lock.
  * Isolation: READ COMMITTED only: rows must be read after their locks.
- * Bounds:    as _changed_logs, _measure_queues and _measure_ranges; writes one row per measured queue.
+ * Bounds:    one index lookup per queue, and the visible segment rows of the measured queues and ranges, without
+ *            payloads; writes one row per measured queue.
  * Raises:    QN403 unless the session may act for the default tenant; QN400 at another isolation level; 55P03 if the
  *            rows of stats are held for 5 s.
  */

@@ -38,7 +38,7 @@ $$;
  * measurement until it is counted again, which replaces its row.
  *
  * Locks:     the measured ranges, SKIP LOCKED, after all are measured.
- * Bounds:    as _ranges; the visible segment rows of the ranges that have changed or have no measurement.
+ * Bounds:    the queues' ranges, and the visible segment rows of those that have changed or have no measurement.
  */
 CREATE OR REPLACE FUNCTION queen._measure_ranges(p_queue_ids uuid[])
 RETURNS TABLE (queue_id uuid, bytes bigint, segments bigint)

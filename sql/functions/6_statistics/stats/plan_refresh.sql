@@ -31,7 +31,8 @@ $$;
  *
  * Locks:     the caller holds the task's advisory lock.
  * Isolation: READ COMMITTED.
- * Bounds:    as _take_changed_queues and _count_ranges_ahead; one row per queue, group and range.
+ * Bounds:    one row per queue, group and range; the changes since the previous call; 200,000 rows for each queue whose
+ *            ranges it counts ahead.
  */
 CREATE OR REPLACE FUNCTION queen._choose_due_queues(p_all boolean, p_at timestamptz, OUT due uuid[], OUT outdated uuid[])
 LANGUAGE plpgsql VOLATILE AS $$

@@ -2,7 +2,7 @@
  * Returns the current number of partitions and messages of a queue, and with p_with_size their size. This is cheaper
  * than _current_counts, because it reads no cursors. A queue that is too large to scan has its stored counts instead.
  *
- * Bounds:    as _unfinished_partitions.
+ * Bounds:    the queue's ranges, and the partitions of all queues in those that are not current.
  */
 CREATE OR REPLACE FUNCTION queen._queue_totals(
     p_queue_id uuid,

@@ -37,7 +37,8 @@ END $$;
  *
  * Locks:     the caller holds the task's advisory lock; the ranges.
  * Isolation: READ COMMITTED.
- * Bounds:    as _ranges, and as _refresh_range for each range that it counts.
+ * Bounds:    the queue's ranges. In each that it counts, the partitions of all queues, with their cursors, open
+ *            messages and dead letters.
  */
 CREATE OR REPLACE FUNCTION queen._refresh_ranges(p_queue_id uuid, p_all boolean, p_at timestamptz) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
@@ -58,7 +59,7 @@ END $$;
  * about that many of them, and returns the queue, whose own count must wait. Each is counted once between two counts of
  * the queue, so that repeated changes cannot keep it waiting.
  *
- * Locks:     as _refresh_ranges.
+ * Locks:     the caller holds the advisory lock of the statistics refresh; the ranges.
  * Isolation: READ COMMITTED.
  * Bounds:    one row per range, and 200,000 rows for each of at most 64 queues that have ranges.
  */
@@ -94,9 +95,9 @@ END $$;
  * Counts and stores one range, and divides it if it has reached 2,000 partitions. The partitions beyond p_max_partitions,
  * a multiple of 1,000, become a range without a count. An empty range is deleted, which adds its ids to the previous one.
  *
- * Locks:     as _refresh_ranges.
+ * Locks:     the caller holds the advisory lock of the statistics refresh; the ranges.
  * Isolation: READ COMMITTED.
- * Bounds:    as _count_range.
+ * Bounds:    the partitions of all queues in the range, with their cursors, open messages and dead letters.
  */
 CREATE OR REPLACE FUNCTION queen._refresh_range(
     r queen.counted_ranges,

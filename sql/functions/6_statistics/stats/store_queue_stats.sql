@@ -4,7 +4,8 @@
  *
  * Locks:     the caller holds the task's advisory lock; stats rows in queue id order, as in _store_retained_bytes.
  * Isolation: READ COMMITTED.
- * Bounds:    as _choose_due_queues and _count_due_queues; writes one row per queue.
+ * Bounds:    one row per queue, group and range, and the counts of the due queues, which _choose_due_queues limits;
+ *            writes one row per queue.
  */
 CREATE OR REPLACE FUNCTION queen._store_queue_stats(
     p_all boolean,
@@ -95,9 +96,10 @@ END $$;
 /*
  * Counts the given queues and their groups, and stores the counts of their ranges.
  *
- * Locks:     as _refresh_ranges.
+ * Locks:     the caller holds the advisory lock of the statistics refresh; the ranges.
  * Isolation: READ COMMITTED.
- * Bounds:    as _count_whole_queues and _refresh_ranges.
+ * Bounds:    partitions x groups rows, the open messages and the dead letters. Of a queue with ranges, only those in
+ *            the ranges that it counts.
  */
 CREATE OR REPLACE FUNCTION queen._count_due_queues(
     p_queue_ids uuid[],

@@ -3,7 +3,7 @@
  * a short list. The others have those of the last statistics refresh.
  *
  * Bounds:    a few lookups for each task; 10,000 timers; as count_jobs_v1 for tasks that had 200 partitions or 2,000 jobs in all.
- * Raises:    QN403 as _tenant.
+ * Raises:    QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.count_task_jobs_v1(p_queue text DEFAULT NULL, p_tenant_id uuid DEFAULT NULL) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER

@@ -31,8 +31,9 @@ END $$;
 /*
  * Counts the jobs of a task whose queue has just been counted. Beyond p_max_partitions, it extrapolates to the stored total.
  *
- * Locks:     as _count_jobs_by_range.
- * Bounds:    as _count_jobs_by_range, or without ranges as _count_unfinished_in and _add_uncompleted; as _count_functions.
+ * Locks:     the caller holds the advisory lock of the statistics refresh; the ranges.
+ * Bounds:    a few lookups, the open messages and up to 10,000 cancellations for each partition that has no valid
+ *            count; a sample of 2,000 jobs for the functions.
  */
 CREATE OR REPLACE FUNCTION queen._count_task(p_queue_id uuid, p_group text, p_max_partitions bigint, p_at timestamptz)
 RETURNS queen.task_counts

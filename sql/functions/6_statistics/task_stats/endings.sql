@@ -5,7 +5,7 @@
 /*
  * Records the jobs of a task that retention is about to delete although they are waiting. A leased one can still complete.
  *
- * Bounds:    as _states for each cut with unread messages.
+ * Bounds:    the open messages, cancellations, dead letters and outcomes of each cut that has unread messages.
  */
 CREATE OR REPLACE FUNCTION queen._record_deleted_jobs(
     p_queue_id uuid, p_partition_ids uuid[], r_cuts queen.retention_cut_row[]

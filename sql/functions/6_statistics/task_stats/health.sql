@@ -5,7 +5,8 @@
  *
  * To add a state, add a row here, to the table in docs/reference/counts.md and to the test task_health.sql.
  *
- * Bounds:    as _failing_jobs for the task and each of its functions, as _expiring_jobs and as _restriction.
+ * Bounds:    30 steps of task_history and 1,000 dead letters, for the task and each of its functions; up to 96 steps
+ *            since a job completed; with limits in each partition, the pending partitions.
  */
 CREATE OR REPLACE FUNCTION queen._task_health(c queen.task_counts, p_paused boolean, p_without_worker boolean, p_at timestamptz)
 RETURNS queen._health

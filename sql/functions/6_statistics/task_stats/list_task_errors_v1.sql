@@ -1,8 +1,8 @@
 /*
  * Builds the response of GET /api/v1/stats/task-errors. Causes are those of summarize_dead_letters_v1.
  *
- * Bounds:    as _sample_jobs for 1,000 jobs.
- * Raises:    QN404 for an unknown queue; QN403 as _tenant.
+ * Bounds:    1,000 jobs, from a sample of the partitions.
+ * Raises:    QN404 for an unknown queue; QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.list_task_errors_v1(p_queue text, p_tenant_id uuid DEFAULT NULL) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER

@@ -2,7 +2,8 @@
  * Returns the health of tasks for Prometheus. Of the tasks of different tenants that have the same name, it takes the worst,
  * and adds up their jobs.
  *
- * Bounds:    as _task_states and _task_health; one row for each group, and the functions of p_max_rows tasks.
+ * Bounds:    the stored counts, recent history and workers of each task; one row for each group, and the functions of
+ *            p_max_rows tasks.
  */
 CREATE OR REPLACE FUNCTION queen.list_task_health_v1(p_max_rows integer DEFAULT 1000) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER

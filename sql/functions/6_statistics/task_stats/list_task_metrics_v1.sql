@@ -2,7 +2,7 @@
  * Returns the series of tasks for Prometheus. Like list_lag_v1, it merges the queues of different tenants that have the
  * same name. p_bounds must be among _duration_bounds.
  *
- * Bounds:    as _task_states, and the histograms of p_max_rows tasks.
+ * Bounds:    a few lookups for each task, the tasks of each worker, and the histograms of p_max_rows tasks.
  */
 CREATE OR REPLACE FUNCTION queen.list_task_metrics_v1(p_bounds double precision[], p_max_rows integer DEFAULT 1000)
 RETURNS SETOF queen.task_metrics_row

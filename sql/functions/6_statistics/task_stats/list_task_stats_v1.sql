@@ -1,7 +1,8 @@
 /*
  * Builds the response of GET /api/v1/stats/tasks.
  *
- * Bounds:    as _task_states and _task_health, and about 120 steps for each task of the page, or of all when sorted by failures.
+ * Bounds:    the stored counts, recent history and workers of each task, and about 120 steps for each task of the page,
+ *            or of all when sorted by failures.
  * Raises:    QN400 for an invalid sort order, limit, cursor or range.
  */
 CREATE OR REPLACE FUNCTION queen.list_task_stats_v1(

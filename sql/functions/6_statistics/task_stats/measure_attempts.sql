@@ -6,7 +6,8 @@
  * or in an ordered queue when the job before it ended, if that is later. There the jobs of a run share its time
  * equally, unless one has replaced the others. In an unordered queue they have run side by side.
  *
- * Locks:     as _take_postponements.
+ * Locks:     the caller holds the advisory lock of the statistics refresh; the postponements of the jobs, which it
+ *            deletes.
  * Bounds:    one lookup for each partition, and two for each job; the payloads of queues that have functions.
  */
 CREATE OR REPLACE FUNCTION queen._measure_attempts(r_rows queen.ended_attempts[], p_at timestamptz)

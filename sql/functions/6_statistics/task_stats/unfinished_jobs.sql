@@ -37,7 +37,7 @@ $$;
 /*
  * Returns the partitions in which a group may have unfinished jobs, with its cursors.
  *
- * Bounds:    as _sample_partitions.
+ * Bounds:    the queue's ranges, and the partitions of all queues in those that it reaches.
  */
 CREATE OR REPLACE FUNCTION queen._task_partitions(p_queue_id uuid, p_group text, p_max bigint)
 RETURNS TABLE (head queen.partition_head, cursor queen.log_consumers)

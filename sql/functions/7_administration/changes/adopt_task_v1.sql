@@ -1,9 +1,10 @@
 /*
  * Makes a queue a task. A task that shares the log of another program gets the queue to itself.
  *
- * Locks:     the queue row FOR NO KEY UPDATE; then as _make_task or _first_definition. Waits up to 5 s for each.
+ * Locks:     the queue row FOR NO KEY UPDATE; then the task's definition, controls and subscription. Waits up to 5 s
+ *            for each.
  * Isolation: READ COMMITTED only.
- * Bounds:    as _kind_change and _first_definition.
+ * Bounds:    the queue's partitions, or a sample if they are many; its timers, schedules and groups.
  * Raises:    QN404; QN409 during a seek or deletion of queue mode; 55P03.
  */
 CREATE OR REPLACE FUNCTION queen.adopt_task_v1(
@@ -55,7 +56,7 @@ END $$;
 /*
  * Describes what a change of a queue's kind affects.
  *
- * Bounds:    as _preview_seek and count_timers_v1; the queue's schedules and groups.
+ * Bounds:    the queue's partitions, or a sample if they are many; its timers, schedules and groups.
  */
 CREATE OR REPLACE FUNCTION queen._kind_change(r_queue queen.queues, p_changes boolean, p_dry_run boolean) RETURNS json
 LANGUAGE plpgsql STABLE AS $$

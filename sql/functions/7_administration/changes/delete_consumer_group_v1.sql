@@ -1,9 +1,10 @@
 /*
  * Deletes a consumer group from one queue or from all queues.
  *
- * Locks:     as _kafka_evict and _forget_later_queues; the (tenant, group) advisory lock: exclusive, or with p_queue
- *            shared and followed by the (queue, group) locks; as _begin_reset or _end_reset; the registrations; then
- *            the cursors in partition id order. Waits up to 5 s for each.
+ * Locks:     the Kafka group's row, if a topic is affected; the group's subscriptions to future queues; the (tenant,
+ *            group) advisory lock: exclusive, or with p_queue shared and followed by the (queue, group) locks; the
+ *            queue row, if a reset begins or ends; the registrations; then the cursors in partition id order. Waits up
+ *            to 5 s for each.
  * Isolation: READ COMMITTED only.
  * Bounds:    one index lookup per partition of p_queue, or of the queues that the group has used. With
  *            p_in_steps, _reset_batch_size for each queue.

@@ -3,8 +3,9 @@
  * log_reclaim_step_v1 removes the rows later. A push that has already resolved the queue may still write to it and
  * counts as preceding the delete.
  *
- * Locks:     for a task, as _delete_future_jobs. The queue row FOR NO KEY UPDATE; waits for a configuration change and for the
- *            call that decides the kind, but not for other pushes, pops or acks. Then as _end_feed.
+ * Locks:     for a task, its schedules and then its timers. The queue row FOR NO KEY UPDATE; waits for a configuration
+ *            change and for the call that decides the kind, but not for other pushes, pops or acks. Then the advisory
+ *            lock of its feed.
  * Isolation: READ COMMITTED only.
  * Bounds:    one row of queues, the queue's groups, and a task's timers and schedules.
  * Raises:    QN409 if the queue is the target of a feed; 55P03 if the row stays locked for 5 s.

@@ -2,9 +2,12 @@
  * Moves a group's cursors, creating missing ones. Only this and a Kafka commit move a cursor backward. Ends active
  * leases, so a late ack is rejected, resets the retry and attempt counters, and removes the group's Kafka members.
  *
- * Locks:     as _kafka_evict and _lock_group_cursors; then as _lock_cursors and _apply_seek, or as _begin_reset.
+ * Locks:     the Kafka group's row, if the queue is a topic; the group's three advisory locks; the queue row FOR KEY
+ *            SHARE. Then partitions without a cursor FOR KEY SHARE, the cursors in id order and their open messages;
+ *            or, to begin a reset, the queue row FOR NO KEY UPDATE.
  * Isolation: READ COMMITTED only: heads are read after the cursors are locked.
- * Bounds:    as _seek_partitions, and one row for each of them; for a timestamp, also a binary search.
+ * Bounds:    one row for each partition, and for a timestamp a binary search. In a wide queue, only the partitions in
+ *            which the group has pending messages or no position, and those written since the target or its watermark.
  * Raises:    QN400 for an invalid name, timestamp or offset, or if no target is given; QN404 for an unknown queue or
  *            partition, or a queue without partitions; QN409 for the group of a task, if the group is not at
  *            p_expected_offset, or during a reset; 55P03 if a cursor stays locked for 5 s.

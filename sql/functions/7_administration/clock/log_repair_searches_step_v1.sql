@@ -6,7 +6,7 @@
  * Queues with a watermark take turns. Each is read from its newest write to its oldest, and then again. A watermark
  * that is ahead of the clock would hide every new message, so it is deleted without waiting for its turn.
  *
- * Locks:     the positions of the queues, and as _reset_watermark.
+ * Locks:     the positions of the queues, and without waiting the watermarks that it resets.
  * Isolation: READ COMMITTED only.
  * Bounds:    one scan of the watermarks; 15 queues, and about p_max_rows pairs of a partition and a group. Also
  *            reads the other partitions that were last written in the seconds in which it starts and stops.
@@ -103,7 +103,7 @@ $$;
  * Deletes a group's scan watermark, and tells the servers to list its partitions again. Returns false if the watermark
  * is in use, or the transaction has dealt with 30 already; a later pass finds it again.
  *
- * Locks:     as _advance_watermark. Never waits.
+ * Locks:     the group's advisory lock in shared mode and its watermark lock, then the watermark row. Never waits.
  */
 CREATE OR REPLACE FUNCTION queen._reset_watermark(p_queue_id uuid, p_group text) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$

@@ -6,10 +6,11 @@
  * An open window of a sink may already be uploaded, so its messages must keep their timestamps until it is committed.
  * In that case the call only makes the tasks due, which lets the sink finish.
  *
- * Locks:     as _stop_writers; then the sinks' pointers and the rows that it changes.
+ * Locks:     log_partitions in EXCLUSIVE mode, clock_marks in ACCESS EXCLUSIVE mode and the sequence clock_floor, which
+ *            stops all pushes; then the sinks' pointers and the rows that it changes.
  * Isolation: READ COMMITTED only.
  * Bounds:    one scan of the partitions, cursors, dead letters and keys, and the segments from the future.
- * Raises:    QN403 unless the session may act for the default tenant; 55P03 as _stop_writers.
+ * Raises:    QN403 unless the session may act for the default tenant; 55P03 if ten attempts to stop the writers fail.
  */
 CREATE OR REPLACE FUNCTION queen.repair_clock_v1() RETURNS json
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER

@@ -3,8 +3,8 @@
  * now hold a superseded frame or a key's final tombstone. The newest segment is indexed too, although it is never
  * rewritten. Returns NULL if the partition is being compacted or deleted by another session.
  *
- * Locks:     as _try_lock_compaction, which does not block pushes. Only its holder writes the partition's log_keys and
- *            log_dirty rows.
+ * Locks:     the partition row FOR KEY SHARE, then its row of log_compaction FOR UPDATE, both SKIP LOCKED. That does
+ *            not block pushes. Only the holder of these locks writes the partition's log_keys and log_dirty rows.
  * Isolation: READ COMMITTED.
  * Bounds:    p_max_frames frames or 16 MiB, in whole segments.
  */

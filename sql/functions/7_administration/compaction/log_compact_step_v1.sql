@@ -74,7 +74,8 @@ COMMENT ON FUNCTION queen.log_compact_step_v1(uuid, integer, timestamptz, boolea
  * Schedules the next compaction of a partition for the time when its first obsolete frame or tombstone can be
  * removed. Returns true if no other work remains now.
  *
- * Locks:     as _try_lock_compaction; does nothing if they are unavailable.
+ * Locks:     the partition row FOR KEY SHARE, then its row of log_compaction FOR UPDATE, both SKIP LOCKED. It does
+ *            nothing if they are unavailable.
  * Isolation: READ COMMITTED.
  * Bounds:    the dirty segments of the partition, up to the first with an obsolete frame.
  */

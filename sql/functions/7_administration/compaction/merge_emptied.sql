@@ -6,7 +6,7 @@
  * Merges the empty segments among the next 1000 from merged_to. Returns NULL if there is nothing to do, or the
  * compaction lock is unavailable.
  *
- * Locks:     the partition row, then as _try_lock_compaction.
+ * Locks:     the partition row, then its row of log_compaction, SKIP LOCKED.
  * Isolation: READ COMMITTED.
  * Raises:    55P03 after the caller's lock_timeout.
  */

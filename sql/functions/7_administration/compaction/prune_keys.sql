@@ -3,7 +3,7 @@
  * keys starts only when _has_stale_keys says so, and may take several calls. Returns NULL if there is nothing to do
  * or the compaction lock is unavailable.
  *
- * Locks:     as _index_keys.
+ * Locks:     the partition row FOR KEY SHARE, then its row of log_compaction FOR UPDATE, both SKIP LOCKED.
  * Isolation: READ COMMITTED.
  * Bounds:    p_max_rows keys and as many dirty segments.
  */

@@ -10,7 +10,7 @@
  *            log_compaction row FOR UPDATE SKIP LOCKED; cursors that have not passed the segments FOR SHARE SKIP
  *            LOCKED, so that no pop leases a frame being removed.
  * Isolation: READ COMMITTED: all conditions are rechecked after locking.
- * Bounds:    as _compacted.
+ * Bounds:    p_max_frames frames or 16 MiB, in whole segments.
  * Raises:    55P03 after the caller's lock_timeout.
  */
 CREATE OR REPLACE FUNCTION queen._rewrite_segments(

@@ -6,7 +6,7 @@
  * earlier leases expired or ended with the status retry, so both remedies are given.
  *
  * Isolation: any; one statement.
- * Bounds:    as _failing_cursors.
+ * Bounds:    the cursors of all queues, except in finished ranges.
  */
 CREATE OR REPLACE FUNCTION queen._doctor_deliveries(p_tenant_id uuid) RETURNS SETOF queen.doctor_row
 LANGUAGE sql VOLATILE AS $$

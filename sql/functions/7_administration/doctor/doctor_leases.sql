@@ -3,7 +3,7 @@
  * their consumer by more than six hours. The latter usually come from milliseconds that were given as seconds.
  *
  * Isolation: any; one statement.
- * Bounds:    as _busy_cursors.
+ * Bounds:    the cursors and open messages of all queues, except in finished ranges.
  */
 CREATE OR REPLACE FUNCTION queen._doctor_leases(p_tenant_id uuid) RETURNS SETOF queen.doctor_row
 LANGUAGE sql VOLATILE AS $$

@@ -1,7 +1,7 @@
 /*
  * Reports sinks that fail, have stopped, have lost messages or are close to the limit of their hold.
  *
- * Bounds:    as list_sink_status_v1.
+ * Bounds:    the archived queues and their uncommitted losses.
  */
 CREATE OR REPLACE FUNCTION queen._doctor_sinks() RETURNS SETOF queen.doctor_row
 LANGUAGE sql VOLATILE AS $$

@@ -2,7 +2,7 @@
  * Reports the size of each stream query's state, and suggests an expiry if a key has been idle for 30 days. A NULL
  * p_tenant_id selects all tenants.
  *
- * Bounds:    as list_stream_queries_v1.
+ * Bounds:    the rows of stream state; large values are not read.
  */
 CREATE OR REPLACE FUNCTION queen._doctor_streams(p_tenant_id uuid) RETURNS SETOF queen.doctor_row
 LANGUAGE plpgsql STABLE AS $$

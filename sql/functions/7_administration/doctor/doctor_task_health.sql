@@ -5,7 +5,7 @@
  * A missing worker is only a note for three minutes, which a deployment may take. That does not apply to a task that has never had
  * one while other groups read its queue, which then grows although all of its consumers keep up.
  *
- * Bounds:    as _task_states and _task_health.
+ * Bounds:    the stored counts, recent history and workers of each task.
  */
 CREATE OR REPLACE FUNCTION queen._doctor_task_health(p_tenant_id uuid) RETURNS SETOF queen.doctor_row
 LANGUAGE sql VOLATILE AS $$

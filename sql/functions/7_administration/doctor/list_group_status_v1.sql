@@ -3,7 +3,7 @@
  * that has a subscription or a cursor, even one left by a single pop.
  *
  * Isolation: any; one statement.
- * Bounds:    as _count_groups.
+ * Bounds:    partitions x groups rows, the open messages and the dead letters, except in ranges that have not changed.
  * Raises:    QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.list_group_status_v1(

@@ -2,7 +2,7 @@
  * Returns the current counts of each partition, as in partition_status, optionally for one queue.
  *
  * Isolation: any; one statement.
- * Bounds:    as _partition_counts.
+ * Bounds:    partitions x groups; five segment lookups per partition; the dead letters.
  * Raises:    QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.list_partition_status_v1(

@@ -2,7 +2,7 @@
  * Returns the current counts of each queue, as in queue_status. Rates and retained bytes come from queen.stats.
  *
  * Isolation: any; one statement.
- * Bounds:    as _current_counts and _held_by.
+ * Bounds:    partitions x groups rows, the open messages and the dead letters, except in ranges that have not changed.
  * Raises:    QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.list_queue_status_v1(

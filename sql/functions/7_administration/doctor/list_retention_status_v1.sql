@@ -2,7 +2,8 @@
  * Returns each queue's retention rules and the last day's deletions, as in retention_status.
  *
  * Isolation: any; one statement.
- * Bounds:    as _queue_totals for each queue; the unreclaimed partitions, and the history of one day.
+ * Bounds:    the unfinished partitions of each queue that is not too large to scan; the unreclaimed partitions, and the
+ *            history of one day.
  * Raises:    QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.list_retention_status_v1(

@@ -12,7 +12,7 @@
  * p_before is the cutoff of completedRetentionSeconds. Jobs always end slightly out of order, so a first segment that is
  * finished may delay the others by a 24th of the retention period.
  *
- * Bounds:    as _read_positions.
+ * Bounds:    the partition's cursors and the queue's subscriptions.
  */
 CREATE OR REPLACE FUNCTION queen._may_empty_to(r_part queen.log_partitions, p_before timestamptz) RETURNS bigint
 LANGUAGE plpgsql STABLE AS $$
@@ -96,7 +96,8 @@ END $$;
  * Locks:     the caller holds the partition row. It is locked FOR UPDATE SKIP LOCKED, which excludes new cursors.
  *            Then as _remove_messages.
  * Isolation: READ COMMITTED. One statement reads the cursors and their open messages, because a seek can reset both at any time.
- * Bounds:    as _examine_segments. Pushes wait for the step, so it stops at 10,000 messages or 16 MiB.
+ * Bounds:    p_max_rows new segments and as many kept ones, each with three index lookups per group and its outcomes.
+ *            Pushes wait for the step, so it stops at 10,000 messages or 16 MiB.
  */
 CREATE OR REPLACE FUNCTION queen._empty_finished(
     r_part queen.log_partitions, p_before timestamptz, p_max_rows integer, r_out queen.retention_step_row

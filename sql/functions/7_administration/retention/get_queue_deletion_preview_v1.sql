@@ -2,9 +2,9 @@
  * Counts what delete_queue_v1 would delete now.
  *
  * Isolation: any; all reads use one snapshot.
- * Bounds:    as _too_large_to_count, _current_counts, count_jobs_v1 and _count_unarchived; the queue's dead letters, timers,
- *            schedules and stream state.
- * Raises:    QN404 for an unknown queue; as _require_no_feed_source.
+ * Bounds:    the queue's partitions x groups, unless it is too large to count; the partitions written since its slowest
+ *            sink's position; its dead letters, timers, schedules and stream state.
+ * Raises:    QN404 for an unknown queue; QN409 if it is the target of a feed.
  */
 CREATE OR REPLACE FUNCTION queen.get_queue_deletion_preview_v1(p_queue text, p_tenant_id uuid DEFAULT NULL) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER

@@ -2,10 +2,10 @@
  * Deletes the messages below an offset, or all if it is -1, and returns the new log start. Like retention, it hides
  * segments and leaves their rows to maintenance.
  *
- * Locks:     the partition row, then as _split_segment.
+ * Locks:     the partition row; to divide a segment, then its row of log_compaction, SKIP LOCKED.
  * Isolation: READ COMMITTED only.
  * Bounds:    reads the deleted segments, and rewrites one.
- * Raises:    as _split_segment.
+ * Raises:    55P03 if a segment must be divided while the partition is being compacted.
  */
 CREATE OR REPLACE FUNCTION queen.log_delete_records_v1(
     p_topic text,

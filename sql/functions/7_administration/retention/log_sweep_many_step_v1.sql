@@ -57,7 +57,8 @@ COMMENT ON FUNCTION queen.log_sweep_many_step_v1(integer, uuid, uuid[], integer,
 /*
  * Checks the call of a sweep's step, and returns the rules that its phase applies, or NULL if the queue is deleted.
  *
- * Raises:    as log_sweep_many_step_v1.
+ * Raises:    QN403 unless the session may act for the default tenant; QN400 for an unknown phase, or at an isolation
+ *            level other than READ COMMITTED.
  */
 CREATE OR REPLACE FUNCTION queen._sweep_rules(p_phase integer, p_queue_id uuid, p_now timestamptz) RETURNS queen.retention_cutoff_row
 LANGUAGE plpgsql VOLATILE AS $$

@@ -4,9 +4,10 @@
  * A partition that one transaction after another locks would never be free for log_sweep_many_step_v1, so this step can
  * wait for it. It holds no other partition meanwhile, and so cannot deadlock.
  *
- * Locks:     as _retention_step or log_purge_hashes_step_v1. Waits up to 1 s with p_wait, and otherwise 1 ms.
+ * Locks:     tries advisory lock 737001 in shared mode (an exclusive holder stops this step); the hidden segment or
+ *            hash rows; then the partition row. Waits up to 1 s with p_wait, and otherwise 1 ms.
  * Isolation: READ COMMITTED only.
- * Bounds:    as those steps.
+ * Bounds:    p_max_rows (1 to 10000) segments or hash rows hidden, and as many deleted.
  * Raises:    QN403 unless the session may act for the default tenant; QN400 at another isolation level, or for an
  *            unknown phase.
  */

@@ -2,7 +2,8 @@
  * Removes the rows of one deleted queue and returns their number. Referencing tables are found in the system catalog,
  * so none is missed, and are cleared in batches to avoid an unbounded cascade.
  *
- * Locks:     as log_reclaim_step_v1; the caller must have locked the queue row FOR UPDATE in an earlier statement.
+ * Locks:     the caller must have locked the queue row FOR UPDATE in an earlier statement. Then its partitions FOR
+ *            UPDATE, their cursors and dead letters, and _new_partition_lock. What is locked is left for a later call.
  * Isolation: READ COMMITTED.
  * Bounds:    p_max rows.
  */

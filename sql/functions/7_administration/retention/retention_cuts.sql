@@ -6,8 +6,8 @@
  * A task's jobs each have an outcome, which must be read while pushes wait. Its completed_retention therefore stops
  * after p_max_jobs offsets, or after the first segment if that has more. NULL is no limit.
  *
- * Locks:     none with p_no_lock; otherwise as _slowest_active. A step must have locked the partition rows in an earlier
- *            statement.
+ * Locks:     the cursors and activity rows of idle groups, SKIP LOCKED; none with p_no_lock. A step must have locked
+ *            the partition rows in an earlier statement.
  * Isolation: any for a preview; READ COMMITTED for a step.
  * Bounds:    for each partition, a few index scans of p_max_rows + 1 rows.
  */

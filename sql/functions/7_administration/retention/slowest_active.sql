@@ -7,7 +7,7 @@
  * Locks:     the cursors and activity rows of idle groups, SKIP LOCKED; a locked row means that the group is active.
  *            None with p_no_lock.
  * Isolation: READ COMMITTED.
- * Bounds:    as _read_positions.
+ * Bounds:    the partition's cursors and the queue's subscriptions.
  */
 CREATE OR REPLACE FUNCTION queen._slowest_active(
     p_partition_id uuid,

@@ -2,8 +2,9 @@
  * Moves the pointer to the end of window p_k and removes its intent and listed losses. Does nothing if the window is
  * already committed.
  *
- * Locks:     as _lock_sink, then the intent's row and the losses.
- * Raises:    40001 if window p_k has no intent; as _sink_position and _lock_sink.
+ * Locks:     the pointer's row, the task's row and the row of sink_queues; then the intent's row and the losses.
+ * Raises:    40001 if window p_k has no intent, or the caller has lost the task or the pointer has changed; QN409 if
+ *            the pointer or intent is unreadable; QN403 unless the session may act for the default tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_sink_commit_v1(
     p_sink text,

@@ -2,8 +2,9 @@
  * Records the window that log_sink_plan_v1 last proposed as the queue's intent. From then on its bounds, encoding and
  * keys are fixed, whichever server finishes it.
  *
- * Locks:     as _lock_sink, then the intent's row.
- * Raises:    40001 if no window is proposed; QN400 for a null argument; as _lock_sink.
+ * Locks:     the pointer's row, the task's row and the row of sink_queues; then the intent's row.
+ * Raises:    40001 if no window is proposed, or the caller has lost the task or the pointer has changed; QN400 for a
+ *            null argument; QN403 unless the session may act for the default tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_sink_intent_v1(
     p_sink text,

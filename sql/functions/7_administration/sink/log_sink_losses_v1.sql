@@ -2,9 +2,10 @@
  * Returns the losses for the manifest of the open window. Call it after the object is stored, so that the list covers
  * every message that the object lacks. Later calls for the window return the same list.
  *
- * Locks:     as _lock_sink, then the losses.
+ * Locks:     the pointer's row, the task's row and the row of sink_queues; then the losses.
  * Bounds:    one row per partition.
- * Raises:    QN503 while a deleted queue's messages are not yet recorded as lost; as _lock_sink.
+ * Raises:    QN503 while a deleted queue's messages are not yet recorded as lost; 40001 if the caller has lost the task
+ *            or the pointer has changed; QN403 unless the session may act for the default tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_sink_losses_v1(
     p_sink text,

@@ -2,10 +2,12 @@
  * Returns the open intent of a queue, its next window, or how long to wait. Moves the pointer over a span that has no
  * messages or losses. The partitions are read after the safe time is computed, so no message before it is missed.
  *
- * Locks:     as _lock_sink, after the window has been computed.
+ * Locks:     the pointer's row, the task's row and the row of sink_queues, after the window has been computed.
  * Isolation: READ COMMITTED only.
- * Bounds:    as _next_sink_window.
- * Raises:    QN409 if the pointer or intent is unreadable; QN400 for a limit below 1; as _lock_sink.
+ * Bounds:    a binary search in each partition written since the pointer, and a few times the segment headers of the
+ *            window.
+ * Raises:    QN409 if the pointer or intent is unreadable; QN400 for a limit below 1; 40001 if the caller has lost the
+ *            task or the pointer has changed; QN403 unless the session may act for the default tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_sink_plan_v1(
     p_sink text,

@@ -3,7 +3,8 @@
  * earlier. t_end is NULL until the window reaches the end of its UTC hour, p_max_age or p_target_bytes. STABLE, so
  * that messages and losses are read from one snapshot.
  *
- * Bounds:    a binary search in each partition written since the pointer; then as _sink_size_cut.
+ * Bounds:    a binary search in each partition written since the pointer, and a few times the segment headers of the
+ *            window.
  */
 CREATE OR REPLACE FUNCTION queen._next_sink_window(
     p_sink text,

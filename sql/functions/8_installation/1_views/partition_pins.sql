@@ -1,7 +1,7 @@
 /*
  * Shows operators why completedRetentionSeconds is not deleting messages.
  *
- * Bounds:    as list_partition_pins_v1.
+ * Bounds:    partitions x groups of the tenant.
  */
 CREATE OR REPLACE VIEW queen.partition_pins AS
 SELECT s.* FROM queen.list_partition_pins_v1() s;
