@@ -38,19 +38,19 @@ BEGIN
             SELECT (SELECT s.tenant_id FROM queen.schedules s WHERE s.tenant_id > w.id ORDER BY 1 LIMIT 1)
             FROM with_schedules w WHERE w.id IS NOT NULL
         )
-        SELECT t.id
+        SELECT tenant.id
         FROM (TABLE with_keys UNION TABLE with_timers UNION TABLE with_schedules
-              UNION SELECT m.tenant_id FROM queen.kv_usage m) t
-        LEFT JOIN queen.kv_usage u ON u.tenant_id = t.id
-        LEFT JOIN queen.kv_quota q ON q.tenant_id = t.id
+              UNION SELECT m.tenant_id FROM queen.kv_usage m) tenant
+        LEFT JOIN queen.kv_usage used ON used.tenant_id = tenant.id
+        LEFT JOIN queen.kv_quota quota ON quota.tenant_id = tenant.id
         CROSS JOIN LATERAL (
-            SELECT CASE WHEN 100.0 * u.kv_rows / p_hot_percent >= q.max_rows
-                OR 100.0 * u.kv_bytes / p_hot_percent >= q.max_bytes
-                OR 100.0 * u.timer_rows / p_hot_percent >= q.max_timers
+            SELECT CASE WHEN 100.0 * used.kv_rows / p_hot_percent >= quota.max_rows
+                OR 100.0 * used.kv_bytes / p_hot_percent >= quota.max_bytes
+                OR 100.0 * used.timer_rows / p_hot_percent >= quota.max_timers
                 THEN least(p_hot_every_ms, p_every_ms) ELSE p_every_ms END * interval '1 ms' AS max_age
-        ) a
-        WHERE t.id IS NOT NULL AND (u.computed_at BETWEEN v_now - a.max_age AND clock_timestamp()) IS NOT TRUE
-        ORDER BY t.id
+        ) allowed
+        WHERE tenant.id IS NOT NULL AND (used.computed_at BETWEEN v_now - allowed.max_age AND clock_timestamp()) IS NOT TRUE
+        ORDER BY tenant.id
     LOOP
         r_out.done := r_out.worked = 0 OR clock_timestamp() < v_now + interval '1 second';
         EXIT WHEN NOT r_out.done;

@@ -48,16 +48,16 @@ BEGIN
     END IF;
     -- A loop, because the remaining limit depends on the entries already read.
     FOR r_entry IN
-        SELECT u.ord, p_offsets[u.ord] AS first_offset, t.partition_id, t.error, t.message, h.log_start, h.head_offset,
-               t.queue_id, t.append_times, t.encrypted, t.delay_seconds, t.window_seconds,
-               t.paused OR f.is_set AS paused
-        FROM queen._pause_flag('pop_maintenance_mode') f
-        CROSS JOIN unnest(p_topics) WITH ORDINALITY u (topic, ord)
-        CROSS JOIN LATERAL queen._topic_partition_details(v_tenant, u.topic, p_partitions[u.ord]) t
+        SELECT entry.ord, p_offsets[entry.ord] AS first_offset, details.partition_id, details.error, details.message,
+               head.log_start, head.head_offset, details.queue_id, details.append_times, details.encrypted,
+               details.delay_seconds, details.window_seconds, details.paused OR pop_pause.is_set AS paused
+        FROM queen._pause_flag('pop_maintenance_mode') pop_pause
+        CROSS JOIN unnest(p_topics) WITH ORDINALITY entry (topic, ord)
+        CROSS JOIN LATERAL queen._topic_partition_details(v_tenant, entry.topic, p_partitions[entry.ord]) details
         LEFT JOIN LATERAL (
-            SELECT x.log_start, x.head_offset FROM queen.partition_head x WHERE x.id = t.partition_id OFFSET 0
-        ) h ON true
-        ORDER BY u.ord
+            SELECT x.log_start, x.head_offset FROM queen.partition_head x WHERE x.id = details.partition_id OFFSET 0
+        ) head ON true
+        ORDER BY entry.ord
     LOOP
         r_out := ROW(r_entry.ord - 1, coalesce(r_entry.head_offset + 1, -1), coalesce(r_entry.log_start, -1),
             r_entry.error, r_entry.message, 'epoch', 0, -1, 0, '{}', NULL, NULL, NULL, false, false,

@@ -69,18 +69,20 @@ LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     -- Every row conflicts. Unlike an UPDATE with a join, this has no plan that is slow for a table that has just grown.
     INSERT INTO queen.kafka_assignments (group_id, queue_id, partition, topic, target)
-    SELECT r_group.id, a.queue_id, a.partition, a.topic, n.target
-    FROM queen._kafka_pools(r_group, p_queue_ids) p
+    SELECT r_group.id, assignment.queue_id, assignment.partition, assignment.topic, chosen.target
+    FROM queen._kafka_pools(r_group, p_queue_ids) pool
     CROSS JOIN LATERAL (
         SELECT x.*, count(*) OVER (PARTITION BY x.queue_id)::integer AS size FROM queen.kafka_assignments x
-        WHERE x.group_id = r_group.id AND x.queue_id = ANY (p.queue_ids)
-    ) a
-    CROSS JOIN LATERAL (SELECT a.size / cardinality(p.member_ids), a.size % cardinality(p.member_ids)) s (share, extra)
+        WHERE x.group_id = r_group.id AND x.queue_id = ANY (pool.queue_ids)
+    ) assignment
+    CROSS JOIN LATERAL (SELECT assignment.size / cardinality(pool.member_ids),
+        assignment.size % cardinality(pool.member_ids)) division (share, extra)
     CROSS JOIN LATERAL (
-        SELECT p.member_ids[1 + CASE WHEN a.partition < s.extra * (s.share + 1) THEN a.partition / (s.share + 1)
-            ELSE (a.partition - s.extra) / s.share END]
-    ) n (target)
-    WHERE n.target IS DISTINCT FROM a.target
+        SELECT pool.member_ids[1 + CASE WHEN assignment.partition < division.extra * (division.share + 1)
+            THEN assignment.partition / (division.share + 1)
+            ELSE (assignment.partition - division.extra) / division.share END]
+    ) chosen (target)
+    WHERE chosen.target IS DISTINCT FROM assignment.target
     ON CONFLICT (group_id, queue_id, partition) DO UPDATE SET target = excluded.target;
 END $$;
 

@@ -15,23 +15,23 @@ DECLARE
 BEGIN
     RETURN (
         SELECT json_build_object(
-            'groupProtocol', g.type,
-            'state', g.state,
-            'generation', g.generation,
-            'protocol', g.protocol,
+            'groupProtocol', kafka_group.type,
+            'state', kafka_group.state,
+            'generation', kafka_group.generation,
+            'protocol', kafka_group.protocol,
             'members', json_agg(json_build_object(
-                'memberId', m.member_id,
-                'instanceId', m.instance_id,
-                'clientId', m.client_id,
-                'host', m.client_host,
-                'lastSeenAt', queen._utc_ms(greatest(m.last_seen_at, least(s.seen_until, statement_timestamp()))),
-                'partitions', coalesce(v_owned -> m.member_id,
-                    to_jsonb(queen._kafka_assigned_partitions(m.assignment, q.name)))) ORDER BY m.member_id))
-        FROM queen._kafka_subscriber_sessions(p_queue_id, p_group, statement_timestamp()) s
-        JOIN queen.kafka_members m ON m.group_id = s.group_id AND m.member_id = s.member_id
-        JOIN queen.kafka_groups g ON g.id = m.group_id
-        JOIN queen.queues q ON q.id = p_queue_id
-        GROUP BY g.id);
+                'memberId', members.member_id,
+                'instanceId', members.instance_id,
+                'clientId', members.client_id,
+                'host', members.client_host,
+                'lastSeenAt', queen._utc_ms(greatest(members.last_seen_at, least(sessions.seen_until, statement_timestamp()))),
+                'partitions', coalesce(v_owned -> members.member_id,
+                    to_jsonb(queen._kafka_assigned_partitions(members.assignment, queue.name)))) ORDER BY members.member_id))
+        FROM queen._kafka_subscriber_sessions(p_queue_id, p_group, statement_timestamp()) sessions
+        JOIN queen.kafka_members members ON members.group_id = sessions.group_id AND members.member_id = sessions.member_id
+        JOIN queen.kafka_groups kafka_group ON kafka_group.id = members.group_id
+        JOIN queen.queues queue ON queue.id = p_queue_id
+        GROUP BY kafka_group.id);
 END $$;
 
 -- Returns the big-endian number in the p_size bytes after p_at, or NULL if the bytes end before it does.

@@ -15,27 +15,27 @@ DECLARE
 BEGIN
     PERFORM queen._check_lengths('p_transactional_ids', queen._list_length(p_transactional_ids));
     RETURN QUERY
-    SELECT CASE WHEN t.id IS NULL THEN 'TRANSACTIONAL_ID_NOT_FOUND' ELSE '' END, '', coalesce(s.state, ''),
-           coalesce(t.producer_id, 0),
+    SELECT CASE WHEN txn.id IS NULL THEN 'TRANSACTIONAL_ID_NOT_FOUND' ELSE '' END, '', coalesce(reported.state, ''),
+           coalesce(txn.producer_id, 0),
            -- A timeout that has not been applied yet will raise the epoch.
-           coalesce(t.epoch + (t.state = 'open' AND s.state <> 'Ongoing')::integer, 0),
-           coalesce((extract(epoch FROM t.timeout) * 1000)::integer, 0),
-           CASE WHEN s.state = 'Ongoing' THEN floor(extract(epoch FROM t.changed_at) * 1000)::bigint ELSE -1 END,
-           coalesce(a.topics, '{}') COLLATE "default", coalesce(a.partitions, '{}')
-    FROM unnest(p_transactional_ids) WITH ORDINALITY u (name, ord)
-    LEFT JOIN queen.kafka_transactions t ON t.tenant_id = v_tenant AND t.name = u.name COLLATE "C"
-    CROSS JOIN LATERAL (SELECT queen._kafka_reported_state(t) AS state OFFSET 0) s
+           coalesce(txn.epoch + (txn.state = 'open' AND reported.state <> 'Ongoing')::integer, 0),
+           coalesce((extract(epoch FROM txn.timeout) * 1000)::integer, 0),
+           CASE WHEN reported.state = 'Ongoing' THEN floor(extract(epoch FROM txn.changed_at) * 1000)::bigint ELSE -1 END,
+           coalesce(added.topics, '{}') COLLATE "default", coalesce(added.partitions, '{}')
+    FROM unnest(p_transactional_ids) WITH ORDINALITY asked (name, ord)
+    LEFT JOIN queen.kafka_transactions txn ON txn.tenant_id = v_tenant AND txn.name = asked.name COLLATE "C"
+    CROSS JOIN LATERAL (SELECT queen._kafka_reported_state(txn) AS state OFFSET 0) reported
     CROSS JOIN LATERAL (
         SELECT array_agg(x.topic) AS topics, array_agg(x.number) AS partitions
         FROM (
             SELECT q.name AS topic, queen._partition_number(p.name) AS number
             FROM queen.log_partitions p
             JOIN queen.queues q ON q.id = p.queue_id AND q.deleted_at IS NULL
-            WHERE p.id = ANY (t.partition_ids) AND s.state = 'Ongoing'
+            WHERE p.id = ANY (txn.partition_ids) AND reported.state = 'Ongoing'
             ORDER BY 1, 2
         ) x
-    ) a
-    ORDER BY u.ord;
+    ) added
+    ORDER BY asked.ord;
 END $$;
 COMMENT ON FUNCTION queen.log_kafka_describe_transactions_v1(text[], uuid) IS
 'Returns the producer and the latest transaction of each of the given Kafka transactional ids.';

@@ -72,32 +72,34 @@ LANGUAGE plpgsql STABLE AS $$
 DECLARE
     r queen._job_columns;
 BEGIN
-    SELECT array_agg(queen._original_id(j.id, queen._job_headers(j.partition_id, j.consumer_group, j.state, j.at))),
-        array_agg(j.key), array_agg(j.priority), array_agg(j.created_at),
-        array_agg(queen._encode_reference(p_runs[1].queue, j.partition, j.id, j.at, j.deliver_at))
+    SELECT array_agg(queen._original_id(job.id, queen._job_headers(job.partition_id, job.consumer_group, job.state, job.at))),
+        array_agg(job.key), array_agg(job.priority), array_agg(job.created_at),
+        array_agg(queen._encode_reference(p_runs[1].queue, job.partition, job.id, job.at, job.deliver_at))
     INTO r.ids, r.keys, r.priorities, r.enqueued_at, r.refs
     FROM (
-        SELECT m.at, coalesce(t.transaction_id, m.id) AS id, coalesce(t.updated_at, m.created_at) AS created_at, k.*,
-            least(greatest(t.deliver_at, 'epoch'), '2200-01-01Z') AS deliver_at, u.partition_id, u.consumer_group, u.state
-        FROM unnest(p_runs) WITH ORDINALITY u
-        LEFT JOIN LATERAL queen._run_timer(p_tenant_id, u.state, u.queue, u.name) t ON true
+        SELECT message.at, coalesce(timer.transaction_id, message.id) AS id,
+            coalesce(timer.updated_at, message.created_at) AS created_at, placement.*,
+            least(greatest(timer.deliver_at, 'epoch'), '2200-01-01Z') AS deliver_at, run.partition_id,
+            run.consumer_group, run.state
+        FROM unnest(p_runs) WITH ORDINALITY run
+        LEFT JOIN LATERAL queen._run_timer(p_tenant_id, run.state, run.queue, run.name) timer ON true
         CROSS JOIN LATERAL (
-            SELECT n.partition, queen._job_key(n.partition) AS key, queen._job_priority(n.partition, t.headers) AS priority
-            FROM (SELECT coalesce(t.partition, u.name)) n (partition) OFFSET 0) k
+            SELECT n.partition, queen._job_key(n.partition) AS key, queen._job_priority(n.partition, timer.headers) AS priority
+            FROM (SELECT coalesce(timer.partition, run.name)) n (partition) OFFSET 0) placement
         LEFT JOIN LATERAL (
             SELECT x.at, coalesce(max(x.letter_id), max(x.id)) AS id, max(x.created_at) AS created_at
             FROM (
-                SELECT o.at, NULL AS letter_id, NULL AS id, NULL::timestamptz AS created_at FROM queen._each_offset(u.offsets) o
+                SELECT o.at, NULL AS letter_id, NULL AS id, NULL::timestamptz AS created_at FROM queen._each_offset(run.offsets) o
                 UNION ALL
                 SELECT d."offset", d.transaction_id, NULL, NULL FROM queen.log_dlq d
-                WHERE u.state = 'dead_letter' AND d.partition_id = u.partition_id AND d."offset" >= lower(u.offsets)
-                  AND d."offset" < upper(u.offsets) AND d."offset" <@ u.offsets AND d.consumer_group = u.consumer_group
+                WHERE run.state = 'dead_letter' AND d.partition_id = run.partition_id AND d."offset" >= lower(run.offsets)
+                  AND d."offset" < upper(run.offsets) AND d."offset" <@ run.offsets AND d.consumer_group = run.consumer_group
                 UNION ALL
-                SELECT i.at, NULL, i.id, i.created_at FROM queen._stored_ids(u.partition_id, u.offsets) i
+                SELECT i.at, NULL, i.id, i.created_at FROM queen._stored_ids(run.partition_id, run.offsets) i
             ) x
-            GROUP BY x.at) m ON true
-        ORDER BY u.ordinality, m.at
-    ) j;
+            GROUP BY x.at) message ON true
+        ORDER BY run.ordinality, message.at
+    ) job;
     RETURN r;
 END $$;
 

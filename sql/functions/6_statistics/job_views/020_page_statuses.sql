@@ -7,34 +7,40 @@ LANGUAGE plpgsql STABLE AS $$
 DECLARE
     r queen._job_columns;
 BEGIN
-    SELECT array_agg(j.attempts), array_agg(j.last_error), array_agg(j.run_at), array_agg(j.started_at), array_agg(j.finished_at),
-        array_agg(j.worker)
+    SELECT array_agg(job.attempts), array_agg(job.last_error), array_agg(job.run_at), array_agg(job.started_at),
+        array_agg(job.finished_at), array_agg(job.worker)
     INTO r.attempts, r.last_errors, r.run_at, r.started_at, r.finished_at, r.workers
     FROM (
-        SELECT s.*
-        FROM unnest(p_runs) WITH ORDINALITY u
+        SELECT status.*
+        FROM unnest(p_runs) WITH ORDINALITY run
         CROSS JOIN LATERAL (
-            SELECT (SELECT x.log_start FROM queen.log_partitions x WHERE x.id = u.partition_id AND u.state = 'dead_letter') AS log_start, (
+            SELECT (SELECT x.log_start FROM queen.log_partitions x
+                WHERE x.id = run.partition_id AND run.state = 'dead_letter') AS log_start, (
                 SELECT x FROM queen.log_consumers x
-                WHERE x.partition_id = u.partition_id AND x.consumer_group = u.consumer_group
-                    AND u.state NOT IN ('completed', 'dead_letter')) AS cursor
-            OFFSET 0) p
-        CROSS JOIN LATERAL queen._each_offset(u.offsets) o
+                WHERE x.partition_id = run.partition_id AND x.consumer_group = run.consumer_group
+                    AND run.state NOT IN ('completed', 'dead_letter')) AS cursor
+            OFFSET 0) progress
+        CROSS JOIN LATERAL queen._each_offset(run.offsets) each_job
         CROSS JOIN LATERAL (
-            SELECT d.attempts, d.last_error, d.run_at, d.started_at, NULL::timestamptz AS finished_at, d.worker
-            FROM queen._job_attempt(p.cursor, o.at, u.state, p_now) d WHERE u.state IN ('pending', 'running', 'retrying')
+            SELECT attempt.attempts, attempt.last_error, attempt.run_at, attempt.started_at,
+                NULL::timestamptz AS finished_at, attempt.worker
+            FROM queen._job_attempt(progress.cursor, each_job.at, run.state, p_now) attempt
+            WHERE run.state IN ('pending', 'running', 'retrying')
             UNION ALL
-            SELECT e.attempts, e.last_error, NULL, e.started_at, e.finished_at, e.worker
-            FROM (SELECT) one LEFT JOIN queen._job_outcome_at(u.partition_id, u.consumer_group, o.at) e ON true WHERE u.state = 'completed'
+            SELECT outcome.attempts, outcome.last_error, NULL, outcome.started_at, outcome.finished_at, outcome.worker
+            FROM (SELECT) one LEFT JOIN queen._job_outcome_at(run.partition_id, run.consumer_group,
+                each_job.at) outcome ON true WHERE run.state = 'completed'
             UNION ALL
-            SELECT f.attempts, f.last_error, NULL, f.started_at, f.finished_at, f.worker
-            FROM queen._failed_job(u.partition_id, u.consumer_group, o.at, p.log_start) f WHERE u.state = 'dead_letter'
+            SELECT failed.attempts, failed.last_error, NULL, failed.started_at, failed.finished_at, failed.worker
+            FROM queen._failed_job(run.partition_id, run.consumer_group, each_job.at, progress.log_start) failed
+            WHERE run.state = 'dead_letter'
             UNION ALL
-            SELECT k.attempts, k.last_error, NULL, k.started_at, k.finished_at, k.worker
-            FROM queen._canceled_job(u.partition_id, u.consumer_group, o.at, p.cursor, p_now) k WHERE u.state = 'canceled'
-            OFFSET 0) s
-        ORDER BY u.ordinality, o.at
-    ) j;
+            SELECT canceled.attempts, canceled.last_error, NULL, canceled.started_at, canceled.finished_at, canceled.worker
+            FROM queen._canceled_job(run.partition_id, run.consumer_group, each_job.at, progress.cursor, p_now) canceled
+            WHERE run.state = 'canceled'
+            OFFSET 0) status
+        ORDER BY run.ordinality, each_job.at
+    ) job;
     RETURN r;
 END $$;
 
@@ -127,34 +133,38 @@ CREATE OR REPLACE FUNCTION queen._page_values(p_tenant_id uuid, p_runs queen._jo
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN ARRAY(
-        SELECT CASE WHEN (v.stored ? 'pending_until' AND (
-                SELECT queen._is_reserved_output(v.stored, u.state, x.started_at)
-                FROM queen._outcome_at(u.partition_id, u.consumer_group, o.at) x)) IS NOT TRUE
-            THEN queen._queryable(v.stored ->> p_member) END
-        FROM unnest(p_runs) WITH ORDINALITY u
+        SELECT CASE WHEN (document.stored ? 'pending_until' AND (
+                SELECT queen._is_reserved_output(document.stored, run.state, x.started_at)
+                FROM queen._outcome_at(run.partition_id, run.consumer_group, job.at) x)) IS NOT TRUE
+            THEN queen._queryable(document.stored ->> p_member) END
+        FROM unnest(p_runs) WITH ORDINALITY run
         CROSS JOIN LATERAL (
             -- Most tasks return nothing. A zero follows the slash, so each range holds the keys of one partition.
             SELECT (
-                SELECT true FROM (VALUES ('output/'), ('awaited/')) n (prefix), LATERAL (
+                SELECT true FROM (VALUES ('output/'), ('awaited/')) prefixes (prefix), LATERAL (
                     SELECT FROM queen.kv x
                     WHERE x.tenant_id = p_tenant_id AND x.namespace = 'regent.jobs'
-                      AND x.key BETWEEN concat(n.prefix, u.partition_id, '/') AND concat(n.prefix, u.partition_id, '0') LIMIT 1) k
-                LIMIT 1) OFFSET 0) p (has_outputs)
-        CROSS JOIN LATERAL queen._each_offset(u.offsets) o
+                      AND x.key BETWEEN concat(prefixes.prefix, run.partition_id, '/') AND concat(prefixes.prefix,
+                          run.partition_id, '0') LIMIT 1) any_key
+                LIMIT 1) OFFSET 0) lookup (has_outputs)
+        CROSS JOIN LATERAL queen._each_offset(run.offsets) job
         LEFT JOIN LATERAL (
-            SELECT * FROM queen._outcome_at(u.partition_id, u.consumer_group, o.at)
-            WHERE p.has_outputs AND u.state IN ('completed', 'dead_letter') AND u.consumer_group <> '__QUEUE_MODE__' -- it replaces no jobs
-            OFFSET 0) e ON true
+            SELECT * FROM queen._outcome_at(run.partition_id, run.consumer_group, job.at)
+            WHERE lookup.has_outputs AND run.state IN ('completed', 'dead_letter')
+              AND run.consumer_group <> '__QUEUE_MODE__' -- it replaces no jobs
+            OFFSET 0) outcome ON true
         CROSS JOIN LATERAL (
             -- After a seek back to the job that replaced this one, its output is that of a later run.
-            SELECT CASE WHEN p.has_outputs AND (e."offset" < e.replaced_by) IS NOT TRUE THEN (
-                SELECT k.value
+            SELECT CASE WHEN lookup.has_outputs AND (outcome."offset" < outcome.replaced_by) IS NOT TRUE THEN (
+                SELECT entry.value
                 FROM unnest(CASE p_member
-                    WHEN 'output' THEN queen._output_keys(u.partition_id, coalesce(e.replaced_by, o.at), u.consumer_group)
-                    ELSE ARRAY[queen._progress_key(u.partition_id, coalesce(e.replaced_by, o.at), u.consumer_group)] END) n (key)
+                    WHEN 'output' THEN queen._output_keys(run.partition_id, coalesce(outcome.replaced_by, job.at),
+                        run.consumer_group)
+                    ELSE ARRAY[queen._progress_key(run.partition_id, coalesce(outcome.replaced_by, job.at),
+                        run.consumer_group)] END) candidate (key)
                 CROSS JOIN LATERAL (
                     SELECT x.value, x.expires_at FROM queen.kv x
-                    WHERE x.tenant_id = p_tenant_id AND x.namespace = 'regent.jobs' AND x.key = n.key OFFSET 0) k
-                WHERE (k.expires_at <= p_now) IS NOT TRUE LIMIT 1) END OFFSET 0) v (stored)
-        ORDER BY u.ordinality, o.at);
+                    WHERE x.tenant_id = p_tenant_id AND x.namespace = 'regent.jobs' AND x.key = candidate.key OFFSET 0) entry
+                WHERE (entry.expires_at <= p_now) IS NOT TRUE LIMIT 1) END OFFSET 0) document (stored)
+        ORDER BY run.ordinality, job.at);
 END $$;

@@ -12,17 +12,20 @@ DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id => NULL);
 BEGIN
     RETURN QUERY
-    SELECT t.queue, CASE WHEN n.is_counted OR t.paused THEN (t.health).state END,
-        (SELECT count(*) FROM queen.log_timers x WHERE x.tenant_id = v_tenant AND x.queue = t.queue),
-        (t.counts).pending, (t.counts).running, (t.counts).retrying, (t.counts).postponed, CASE WHEN n.is_counted THEN t.dead_letters END,
-        (t.counts).canceled, (t.counts).completed, t.workers, (t.health).reason, CASE WHEN n.is_counted THEN (t.health).delay_seconds::bigint END,
-        c.max_concurrency, c.rate_messages, c.rate_seconds, l.concurrency, l.rate_messages, l.rate_seconds,
-        (SELECT min(s.next_at) FROM queen.schedules s WHERE s.tenant_id = v_tenant AND s.queue = t.queue AND s.fire_at IS NOT NULL),
-        (t.counts).approximate IS TRUE, CASE WHEN n.is_counted THEN t.counted_at END
-    FROM queen._judged_tasks(v_tenant) t
-    CROSS JOIN LATERAL (SELECT (t.counts).queue_id IS NOT NULL) n (is_counted)
-    CROSS JOIN LATERAL queen._controls(t.queue_id, t.consumer_group) c
-    CROSS JOIN LATERAL queen._partition_controls(t.queue_id, t.consumer_group) l
-    ORDER BY t.queue COLLATE "C";
+    SELECT task.queue, CASE WHEN refresh.is_counted OR task.paused THEN (task.health).state END,
+        (SELECT count(*) FROM queen.log_timers x WHERE x.tenant_id = v_tenant AND x.queue = task.queue),
+        (task.counts).pending, (task.counts).running, (task.counts).retrying, (task.counts).postponed,
+        CASE WHEN refresh.is_counted THEN task.dead_letters END, (task.counts).canceled, (task.counts).completed,
+        task.workers, (task.health).reason, CASE WHEN refresh.is_counted THEN (task.health).delay_seconds::bigint END,
+        limits.max_concurrency, limits.rate_messages, limits.rate_seconds, key_limits.concurrency,
+        key_limits.rate_messages, key_limits.rate_seconds,
+        (SELECT min(s.next_at) FROM queen.schedules s
+            WHERE s.tenant_id = v_tenant AND s.queue = task.queue AND s.fire_at IS NOT NULL),
+        (task.counts).approximate IS TRUE, CASE WHEN refresh.is_counted THEN task.counted_at END
+    FROM queen._judged_tasks(v_tenant) task
+    CROSS JOIN LATERAL (SELECT (task.counts).queue_id IS NOT NULL) refresh (is_counted)
+    CROSS JOIN LATERAL queen._controls(task.queue_id, task.consumer_group) limits
+    CROSS JOIN LATERAL queen._partition_controls(task.queue_id, task.consumer_group) key_limits
+    ORDER BY task.queue COLLATE "C";
 END $$;
 COMMENT ON FUNCTION queen.log_list_task_status_v1() IS 'Returns the rows of the view task_status.';

@@ -22,30 +22,31 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
         SELECT queen._stored_groups(l.id), true FROM large l
     )
     SELECT coalesce(json_agg(json_build_object(
-        'name', g.consumer_group,
-        'topics', json_build_array(q.name),
-        'queueName', q.name,
-        'members', g.partitions,
-        'partitionCursors', g.partitions,
-        'partitionsWithLag', g.lagging_partitions,
-        'totalLag', g.lag,
-        'maxTimeLag', a.age,
-        'state', CASE WHEN a.age > 300 THEN 'Lagging' WHEN g.consumed > 0 THEN 'Stable' ELSE 'Dead' END,
+        'name', stats.consumer_group,
+        'topics', json_build_array(queue.name),
+        'queueName', queue.name,
+        'members', stats.partitions,
+        'partitionCursors', stats.partitions,
+        'partitionsWithLag', stats.lagging_partitions,
+        'totalLag', stats.lag,
+        'maxTimeLag', oldest.age,
+        'state', CASE WHEN oldest.age > 300 THEN 'Lagging' WHEN stats.consumed > 0 THEN 'Stable' ELSE 'Dead' END,
         'storage', 'segments',
-        'subscriptionMode', r.subscription_mode,
-        'subscriptionTimestamp', queen._utc_ms(r.subscription_timestamp),
-        'subscriptionCreatedAt', queen._utc_ms(r.created_at),
-        'conflation', coalesce(r.conflation, false),
-        'groupState', (SELECT s.state FROM queen._group_state(c.counts, statement_timestamp()) s),
-        'controls', CASE WHEN q.has_controls THEN queen._controls_if_any(q.id, g.consumer_group) END,
-        'approximate', c.approximate)
-        ORDER BY g.consumer_group, q.name COLLATE "C"), '[]')
-    FROM counted c
-    CROSS JOIN LATERAL (SELECT (c.counts).*) g
-    CROSS JOIN LATERAL (SELECT queen._age_seconds(g.oldest_pending_at) AS age) a
-    JOIN queen.queues q ON q.id = g.queue_id
-    LEFT JOIN queen.consumer_groups_metadata r ON r.queue_id = g.queue_id AND r.consumer_group = g.consumer_group
-        AND r.partition_name = '' AND r.namespace = '' AND r.task = ''
+        'subscriptionMode', subscription.subscription_mode,
+        'subscriptionTimestamp', queen._utc_ms(subscription.subscription_timestamp),
+        'subscriptionCreatedAt', queen._utc_ms(subscription.created_at),
+        'conflation', coalesce(subscription.conflation, false),
+        'groupState', (SELECT s.state FROM queen._group_state(counted.counts, statement_timestamp()) s),
+        'controls', CASE WHEN queue.has_controls THEN queen._controls_if_any(queue.id, stats.consumer_group) END,
+        'approximate', counted.approximate)
+        ORDER BY stats.consumer_group, queue.name COLLATE "C"), '[]')
+    FROM counted
+    CROSS JOIN LATERAL (SELECT (counted.counts).*) stats
+    CROSS JOIN LATERAL (SELECT queen._age_seconds(stats.oldest_pending_at) AS age) oldest
+    JOIN queen.queues queue ON queue.id = stats.queue_id
+    LEFT JOIN queen.consumer_groups_metadata subscription
+        ON subscription.queue_id = stats.queue_id AND subscription.consumer_group = stats.consumer_group
+        AND subscription.partition_name = '' AND subscription.namespace = '' AND subscription.task = ''
 $$;
 COMMENT ON FUNCTION queen.list_consumer_groups_v1(uuid) IS
 'Returns the consumer groups as JSON, one entry per group and queue. Each entry has the state (groupState), the '

@@ -14,34 +14,35 @@ LANGUAGE sql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
     SELECT json_build_object('queues', coalesce(json_agg(
         json_build_object(
-            'id', s.id,
-            'name', s.name,
-            'namespace', s.namespace,
-            'task', s.task,
-            'createdAt', queen._utc_ms(s.created_at),
-            'partitions', s.partitions,
-            'retainedBytes', s.retained_bytes,
-            'segments', json_build_object('segments', s.segments, 'messages', s.messages),
+            'id', totals.id,
+            'name', totals.name,
+            'namespace', totals.namespace,
+            'task', totals.task,
+            'createdAt', queen._utc_ms(totals.created_at),
+            'partitions', totals.partitions,
+            'retainedBytes', totals.retained_bytes,
+            'segments', json_build_object('segments', totals.segments, 'messages', totals.messages),
             'messages', json_build_object(
-                'total', s.total,
-                'pending', s.pending,
-                'processing', s.processing),
-            'statsAge', queen._stats_age(c.last_computed_at),
-            'sizeBytes', c.size_bytes,
-            'pausedAt', queen._utc_ms(p.paused_at),
-            'heldBy', h.consumer_group,
-            'heldMessages', coalesce(h.messages, 0),
-            'approximate', coalesce(p_cached, false) OR t.id IS NOT NULL)
-        ORDER BY s.created_at DESC, s.name), '[]'))
-    FROM queen.log_queue_stats_all_v1(p_tenant_id, p_cached) s
-    LEFT JOIN queen.stats c ON c.stat_type = 'queue' AND c.queue_id = s.id
-    LEFT JOIN queen.queues p ON p.id = s.id AND p.paused_at IS NOT NULL
+                'total', totals.total,
+                'pending', totals.pending,
+                'processing', totals.processing),
+            'statsAge', queen._stats_age(stats.last_computed_at),
+            'sizeBytes', stats.size_bytes,
+            'pausedAt', queen._utc_ms(paused.paused_at),
+            'heldBy', holder.consumer_group,
+            'heldMessages', coalesce(holder.messages, 0),
+            'approximate', coalesce(p_cached, false) OR too_large.id IS NOT NULL)
+        ORDER BY totals.created_at DESC, totals.name), '[]'))
+    FROM queen.log_queue_stats_all_v1(p_tenant_id, p_cached) totals
+    LEFT JOIN queen.stats ON stats.stat_type = 'queue' AND stats.queue_id = totals.id
+    LEFT JOIN queen.queues paused ON paused.id = totals.id AND paused.paused_at IS NOT NULL
     LEFT JOIN queen._too_large_to_count(ARRAY(
         SELECT q.id FROM queen.queues q
-        WHERE q.tenant_id = (SELECT queen._tenant(p_tenant_id)) AND q.deleted_at IS NULL AND p_cached IS NOT TRUE)) t (id) ON t.id = s.id
+        WHERE q.tenant_id = (SELECT queen._tenant(p_tenant_id)) AND q.deleted_at IS NULL
+          AND p_cached IS NOT TRUE)) too_large (id) ON too_large.id = totals.id
     LEFT JOIN queen._held_by(ARRAY(
         SELECT q FROM queen.queues q WHERE q.tenant_id = (SELECT queen._tenant(p_tenant_id)) AND q.deleted_at IS NULL),
-        p_current => false) h ON h.queue_id = s.id
+        p_current => false) holder ON holder.queue_id = totals.id
 $$;
 COMMENT ON FUNCTION queen.list_queues_v1(uuid, boolean) IS
 'Returns all queues with their counts as JSON, newest first. pending includes messages being processed. These '

@@ -11,17 +11,20 @@ DECLARE
     v_tenant uuid := CASE WHEN NOT queen._sees_all_tenants() THEN nullif(queen._current_tenant(), '00000000-0000-0000-0000-000000000001') END;
 BEGIN
     RETURN to_json(ARRAY(
-        SELECT json_build_object('queue', q.name, 'consumerGroup', g.consumer_group, 'consumed', coalesce(sum(t.consumed), 0),
-            'idleSeconds', queen._lag_seconds(coalesce(max(a.active_at), min(q.created_at)), statement_timestamp())
-                * (sum(g.leases) = 0)::integer)
-        FROM queen.group_stats g
-        JOIN queen.queues q ON q.id = g.queue_id AND q.deleted_at IS NULL AND (v_tenant IS NULL OR q.tenant_id = v_tenant)
-        LEFT JOIN queen.group_totals t ON t.queue_id = g.queue_id AND t.consumer_group = g.consumer_group
+        SELECT json_build_object('queue', queue.name, 'consumerGroup', stats.consumer_group,
+            'consumed', coalesce(sum(totals.consumed), 0),
+            'idleSeconds', queen._lag_seconds(coalesce(max(activity.active_at), min(queue.created_at)), statement_timestamp())
+                * (sum(stats.leases) = 0)::integer)
+        FROM queen.group_stats stats
+        JOIN queen.queues queue
+            ON queue.id = stats.queue_id AND queue.deleted_at IS NULL AND (v_tenant IS NULL OR queue.tenant_id = v_tenant)
+        LEFT JOIN queen.group_totals totals ON totals.queue_id = stats.queue_id AND totals.consumer_group = stats.consumer_group
         LEFT JOIN (
             SELECT x.queue_id, x.consumer_group, max(x.last_active_at) AS active_at FROM queen.group_activity x GROUP BY 1, 2
-        ) a ON a.queue_id = g.queue_id AND a.consumer_group = g.consumer_group
-        GROUP BY q.name, g.consumer_group
-        ORDER BY sum(g.lag) DESC, q.name, g.consumer_group -- as in list_lag_v1, so that both leave out the same groups
+        ) activity ON activity.queue_id = stats.queue_id AND activity.consumer_group = stats.consumer_group
+        GROUP BY queue.name, stats.consumer_group
+        ORDER BY sum(stats.lag) DESC, queue.name,
+            stats.consumer_group -- as in list_lag_v1, so that both leave out the same groups
         LIMIT greatest(p_max_rows, 0)));
 END $$;
 COMMENT ON FUNCTION queen.list_group_activity_v1(integer) IS

@@ -42,36 +42,37 @@ BEGIN
         p_deliveries => x.attempt_count, p_at => NULL) IS NOT NULL;
     PERFORM set_config('enable_seqscan', 'off', true);
     RETURN QUERY
-    SELECT c.*
-    FROM queen.queues q
+    SELECT cursors.*
+    FROM queen.queues queue
     CROSS JOIN LATERAL (
-        SELECT ARRAY(SELECT g.consumer_group FROM queen.group_controls g WHERE g.queue_id = q.id AND g.paused_at IS NOT NULL)
+        SELECT ARRAY(SELECT g.consumer_group FROM queen.group_controls g WHERE g.queue_id = queue.id AND g.paused_at IS NOT NULL)
         OFFSET 0
     ) paused (groups)
     CROSS JOIN LATERAL (
         -- Sort first, so that only the partitions of the first cursors are looked up.
-        SELECT f.partition_id, f.consumer_group
+        SELECT ranked.partition_id, ranked.consumer_group
         FROM (
-            SELECT k.* FROM queen._scanned_ranges(q.id, p_group => NULL) r
+            SELECT failing.* FROM queen._scanned_ranges(queue.id, p_group => NULL) scanned
             CROSS JOIN LATERAL (
                 SELECT x.partition_id, x.consumer_group, x.attempt_offset, x.attempt_count FROM queen.log_consumers x
-                WHERE x.partition_id >= r.first_id AND x.partition_id < r.next_id AND x.attempt_offset > x.committed
+                WHERE x.partition_id >= scanned.first_id AND x.partition_id < scanned.next_id AND x.attempt_offset > x.committed
                   AND queen._why_stuck(p_lease_expires_at => NULL, p_timed_out => NULL, p_stalled_since => NULL,
                       p_deliveries => x.attempt_count, p_at => NULL) IS NOT NULL
                   AND x.consumer_group <> ALL (paused.groups)
                 OFFSET 0
-            ) k
-            ORDER BY k.attempt_count DESC, k.partition_id, k.consumer_group
+            ) failing
+            ORDER BY failing.attempt_count DESC, failing.partition_id, failing.consumer_group
             OFFSET 0
-        ) f
-        WHERE (SELECT p.queue_id = q.id AND f.attempt_offset >= p.log_start FROM queen.log_partitions p WHERE p.id = f.partition_id)
+        ) ranked
+        WHERE (SELECT p.queue_id = queue.id AND ranked.attempt_offset >= p.log_start FROM queen.log_partitions p
+            WHERE p.id = ranked.partition_id)
         LIMIT 100
     ) worst
     CROSS JOIN LATERAL (
         SELECT * FROM queen.log_consumers x WHERE x.partition_id = worst.partition_id AND x.consumer_group = worst.consumer_group
         OFFSET 0
-    ) c
-    WHERE q.id = ANY (r_queues.ranged) AND q.paused_at IS NULL;
+    ) cursors
+    WHERE queue.id = ANY (r_queues.ranged) AND queue.paused_at IS NULL;
 END $$;
 
 -- Returns the live queues without ranges, and those with ranges.

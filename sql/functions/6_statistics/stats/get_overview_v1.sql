@@ -55,37 +55,37 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
         WHERE m.bucket_time > statement_timestamp() - interval '5 minutes'
     )
     SELECT json_build_object(
-        'queues', c.queues,
-        'partitions', coalesce(s.child_count, 0),
-        'namespaces', c.namespaces,
-        'tasks', c.tasks,
+        'queues', counted.queues,
+        'partitions', coalesce(stored.child_count, 0),
+        'namespaces', counted.namespaces,
+        'tasks', counted.tasks,
         'messages', json_build_object(
-            'total', coalesce(e.total, 0),
-            'pending', coalesce(s.pending_messages, 0),
-            'processing', coalesce(s.processing_messages, 0),
-            'completed', coalesce(e.completed, 0),
-            'failed', e.failed,
-            'deadLetter', coalesce(e.dead, 0)),
+            'total', coalesce(ever.total, 0),
+            'pending', coalesce(stored.pending_messages, 0),
+            'processing', coalesce(stored.processing_messages, 0),
+            'completed', coalesce(ever.completed, 0),
+            'failed', ever.failed,
+            'deadLetter', coalesce(ever.dead, 0)),
         'lag', json_build_object(
             'time', json_build_object(
-                'avg', round(coalesce(r.avg, s.avg_lag_seconds, 0)::numeric, 3),
-                'median', round(coalesce(r.median, s.median_lag_seconds, 0)::numeric, 3),
+                'avg', round(coalesce(recent.avg, stored.avg_lag_seconds, 0)::numeric, 3),
+                'median', round(coalesce(recent.median, stored.median_lag_seconds, 0)::numeric, 3),
                 'min', 0,
-                'max', round(coalesce(r.max, s.max_lag_seconds, 0)::numeric, 3)),
+                'max', round(coalesce(recent.max, stored.max_lag_seconds, 0)::numeric, 3)),
             'offset', json_build_object(
-                'avg', coalesce(s.avg_offset_lag, 0),
+                'avg', coalesce(stored.avg_offset_lag, 0),
                 'median', 0,
                 'min', 0,
-                'max', coalesce(s.max_offset_lag, 0))),
+                'max', coalesce(stored.max_offset_lag, 0))),
         'throughput', json_build_object(
-            'ingestedPerSecond', round(coalesce(r.pushed, 0) / 300.0, 2),
-            'processedPerSecond', round(coalesce(r.acked, 0) / 300.0, 2)),
+            'ingestedPerSecond', round(coalesce(recent.pushed, 0) / 300.0, 2),
+            'processedPerSecond', round(coalesce(recent.acked, 0) / 300.0, 2)),
         'timestamp', queen._utc_ms(clock_timestamp()),
-        'statsAge', queen._stats_age(s.last_computed_at))
-    FROM counted c
-    CROSS JOIN stored s
-    CROSS JOIN ever e
-    CROSS JOIN recent r
+        'statsAge', queen._stats_age(stored.last_computed_at))
+    FROM counted
+    CROSS JOIN stored
+    CROSS JOIN ever
+    CROSS JOIN recent
 $$;
 COMMENT ON FUNCTION queen.get_overview_v1(uuid) IS
 'Returns a JSON summary of queues, messages, lag and throughput. The default tenant sees all tenants and lifetime '

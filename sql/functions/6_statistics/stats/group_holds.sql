@@ -20,9 +20,9 @@ CREATE OR REPLACE FUNCTION queen._group_holds(r_queues queen.queues[], p_current
     holds_back boolean
 )
 LANGUAGE sql STABLE AS $$
-    SELECT q.id, c.name, c.partitions, c.messages, c.since,
-        queen._deletes_completed(q) AND (c.all_idle OR c.name <> ALL (i.groups))
-    FROM unnest(r_queues) q
+    SELECT queue.id, backlog.name, backlog.partitions, backlog.messages, backlog.since,
+        queen._deletes_completed(queue) AND (backlog.all_idle OR backlog.name <> ALL (idle.groups))
+    FROM unnest(r_queues) queue
     -- One call counts all queues, because each call plans its statements anew. A full join is never a nested loop.
     FULL JOIN (
         SELECT s.queue_id, array_agg(s) AS groups
@@ -30,25 +30,25 @@ LANGUAGE sql STABLE AS $$
         CROSS JOIN LATERAL unnest(x.groups) s
         WHERE p_current AND cardinality(r_queues) > 0
         GROUP BY s.queue_id
-    ) n ON n.queue_id = q.id
+    ) recount ON recount.queue_id = queue.id
     CROSS JOIN LATERAL (
-        SELECT CASE WHEN q.group_idle_seconds > 0 THEN queen._idle_groups(q.id,
-            statement_timestamp() - make_interval(secs => q.group_idle_seconds), statement_timestamp()) ELSE '{}' END
+        SELECT CASE WHEN queue.group_idle_seconds > 0 THEN queen._idle_groups(queue.id,
+            statement_timestamp() - make_interval(secs => queue.group_idle_seconds), statement_timestamp()) ELSE '{}' END
         OFFSET 0 -- compute it once
-    ) i (groups)
+    ) idle (groups)
     CROSS JOIN LATERAL (
-        SELECT g.*, bool_and(g.name = ANY (i.groups)) OVER () AS all_idle
+        SELECT g.*, bool_and(g.name = ANY (idle.groups)) OVER () AS all_idle
         FROM (
             SELECT s.consumer_group, s.lagging_partitions, s.lag, s.oldest_pending_at
             FROM queen.group_stats s
-            WHERE NOT p_current AND s.queue_id = q.id
+            WHERE NOT p_current AND s.queue_id = queue.id
               AND (NOT s.registered OR s.consumer_group IN ( -- not deleted since the refresh
-                  SELECT m.consumer_group FROM queen.consumer_groups_metadata m WHERE m.queue_id = q.id))
+                  SELECT m.consumer_group FROM queen.consumer_groups_metadata m WHERE m.queue_id = queue.id))
             UNION ALL
-            SELECT s.consumer_group, s.lagging_partitions, s.lag, s.oldest_pending_at FROM unnest(n.groups) s
+            SELECT s.consumer_group, s.lagging_partitions, s.lag, s.oldest_pending_at FROM unnest(recount.groups) s
         ) g (name, partitions, messages, since)
-    ) c
-    WHERE c.messages > 0
+    ) backlog
+    WHERE backlog.messages > 0
 $$;
 
 /*

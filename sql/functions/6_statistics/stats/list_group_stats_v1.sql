@@ -21,58 +21,58 @@ DECLARE
 BEGIN
     RETURN (
         WITH matching AS (
-            SELECT g.*, q.name AS queue, c.last_computed_at AS counted_at, t.state, n.pending,
+            SELECT groups.*, queue.name AS queue, queue_stats.last_computed_at AS counted_at, status.state, backlog.pending,
                 coalesce(CASE
-                    WHEN p_sort IN ('pending', 'lag') THEN -n.pending
-                    WHEN p_sort = 'age' THEN queen._time_rank(g.oldest_pending_at)
+                    WHEN p_sort IN ('pending', 'lag') THEN -backlog.pending
+                    WHEN p_sort = 'age' THEN queen._time_rank(groups.oldest_pending_at)
                     -- Within a state, the longest lag comes first.
-                    WHEN p_sort = 'state' THEN t.rank * 100000000000000000
-                        + least(queen._time_rank(g.oldest_pending_at) / 1000, 10000000000000000) END, 0) AS rank
+                    WHEN p_sort = 'state' THEN status.rank * 100000000000000000
+                        + least(queen._time_rank(groups.oldest_pending_at) / 1000, 10000000000000000) END, 0) AS rank
             FROM ((SELECT x.*, x AS counts FROM queen.group_stats x) s FULL JOIN (
                 SELECT m.queue_id, m.consumer_group, m.subscription_mode FROM queen.consumer_groups_metadata m
                 WHERE m.partition_name = '' AND m.namespace = '' AND m.task = ''
-            ) r USING (queue_id, consumer_group)) g
-            JOIN queen.queues q ON q.id = g.queue_id
-            LEFT JOIN queen.stats c ON c.queue_id = g.queue_id
-            LEFT JOIN queen.task_counts k ON k.queue_id = g.queue_id AND k.consumer_group = g.consumer_group
-            CROSS JOIN LATERAL (SELECT least(coalesce(g.lag, 0), queen._sum_unfinished(k))) n (pending)
-            CROSS JOIN LATERAL queen._group_state(g.counts, c.last_computed_at) t
-            WHERE q.tenant_id = v_tenant AND q.deleted_at IS NULL AND (p_queue IS NULL OR q.name = p_queue)
-              AND (g.subscription_mode IS NOT NULL OR NOT g.registered) -- not deleted since the refresh
-              AND (p_consumer_group IS NULL OR g.consumer_group = p_consumer_group)
-              AND (p_search IS NULL OR strpos(lower(g.consumer_group COLLATE "default"), lower(p_search)) > 0
-                  OR strpos(lower(q.name COLLATE "default"), lower(p_search)) > 0)
+            ) r USING (queue_id, consumer_group)) groups
+            JOIN queen.queues queue ON queue.id = groups.queue_id
+            LEFT JOIN queen.stats queue_stats ON queue_stats.queue_id = groups.queue_id
+            LEFT JOIN queen.task_counts jobs ON jobs.queue_id = groups.queue_id AND jobs.consumer_group = groups.consumer_group
+            CROSS JOIN LATERAL (SELECT least(coalesce(groups.lag, 0), queen._sum_unfinished(jobs))) backlog (pending)
+            CROSS JOIN LATERAL queen._group_state(groups.counts, queue_stats.last_computed_at) status
+            WHERE queue.tenant_id = v_tenant AND queue.deleted_at IS NULL AND (p_queue IS NULL OR queue.name = p_queue)
+              AND (groups.subscription_mode IS NOT NULL OR NOT groups.registered) -- not deleted since the refresh
+              AND (p_consumer_group IS NULL OR groups.consumer_group = p_consumer_group)
+              AND (p_search IS NULL OR strpos(lower(groups.consumer_group COLLATE "default"), lower(p_search)) > 0
+                  OR strpos(lower(queue.name COLLATE "default"), lower(p_search)) > 0)
         )
         SELECT queen._page_document('groups',
             array_agg(json_build_object(
-                'queue', g.queue,
-                'consumerGroup', g.consumer_group,
-                'countedAt', CASE WHEN g.lag IS NOT NULL THEN queen._utc_ms(g.counted_at) END,
-                'lag', g.pending,
-                'oldestPendingAt', queen._utc_ms(g.oldest_pending_at),
-                'partitions', coalesce(g.partitions, 0),
-                'laggingPartitions', coalesce(g.lagging_partitions, 0),
-                'stuckPartitions', coalesce(g.stuck_partitions, 0),
-                'leases', coalesce(g.leases, 0),
-                'consumedPerSecond', round(coalesce(g.consumed_per_second, 0)::numeric, 3),
+                'queue', page.queue,
+                'consumerGroup', page.consumer_group,
+                'countedAt', CASE WHEN page.lag IS NOT NULL THEN queen._utc_ms(page.counted_at) END,
+                'lag', page.pending,
+                'oldestPendingAt', queen._utc_ms(page.oldest_pending_at),
+                'partitions', coalesce(page.partitions, 0),
+                'laggingPartitions', coalesce(page.lagging_partitions, 0),
+                'stuckPartitions', coalesce(page.stuck_partitions, 0),
+                'leases', coalesce(page.leases, 0),
+                'consumedPerSecond', round(coalesce(page.consumed_per_second, 0)::numeric, 3),
                 'lastActiveAt', queen._utc_ms((
                     SELECT max(a.last_active_at) FROM queen.group_activity a
-                    WHERE a.queue_id = g.queue_id AND a.consumer_group = g.consumer_group)),
-                'subscriptionMode', g.subscription_mode,
-                'groupState', CASE WHEN g.lag IS NOT NULL THEN g.state END,
-                'controls', queen._controls_if_any(g.queue_id, g.consumer_group),
-                'pending', g.pending,
-                'lagSeconds', queen._lag_seconds(g.oldest_pending_at, g.counted_at))
-                ORDER BY g.rank, g.consumer_group, g.queue),
-            array_agg(queen._page_cursor(p_sort, g.rank, g.consumer_group, g.queue)
-                ORDER BY g.rank, g.consumer_group, g.queue),
+                    WHERE a.queue_id = page.queue_id AND a.consumer_group = page.consumer_group)),
+                'subscriptionMode', page.subscription_mode,
+                'groupState', CASE WHEN page.lag IS NOT NULL THEN page.state END,
+                'controls', queen._controls_if_any(page.queue_id, page.consumer_group),
+                'pending', page.pending,
+                'lagSeconds', queen._lag_seconds(page.oldest_pending_at, page.counted_at))
+                ORDER BY page.rank, page.consumer_group, page.queue),
+            array_agg(queen._page_cursor(p_sort, page.rank, page.consumer_group, page.queue)
+                ORDER BY page.rank, page.consumer_group, page.queue),
             p_limit, (SELECT count(*) FROM matching))
         FROM (
             SELECT * FROM matching m
             WHERE p_after IS NULL OR (m.rank, m.consumer_group, m.queue) > (r_after.rank, r_after.name, r_after.subname)
             ORDER BY m.rank, m.consumer_group, m.queue
             LIMIT p_limit + 1
-        ) g);
+        ) page);
 END $$;
 COMMENT ON FUNCTION queen.list_group_stats_v1(text, text, text, text, integer, text, uuid) IS
 'Returns a page of consumer groups with their state and counts from the last statistics refresh. p_search matches part '

@@ -41,39 +41,39 @@ BEGIN
         )
         SELECT queen._page_document('queues',
             array_agg(json_build_object(
-                'name', q.name,
-                'namespace', coalesce(q.namespace, ''),
-                'task', coalesce(q.task, ''),
-                'cleanupPolicy', q.cleanup_policy,
-                'createdAt', queen._utc_ms(q.created_at),
-                'countedAt', queen._utc_ms(s.last_computed_at),
-                'partitions', coalesce(s.child_count, 0),
-                'messages', coalesce(s.total_messages, 0),
-                'pending', coalesce(s.pending_messages - q.unpassed, 0),
-                'processing', coalesce(s.processing_messages, 0),
-                'deadLetters', coalesce(s.dead_letter_messages, 0),
-                'oldestPendingAt', queen._utc_ms(s.oldest_pending_at),
-                'retainedBytes', CASE WHEN s.segment_count > 0 OR s.total_messages = 0 THEN s.retained_bytes END,
-                'pushedPerSecond', round(coalesce(s.pushed_per_second, 0)::numeric, 3),
-                'consumedPerSecond', round(coalesce(g.rate, 0)::numeric, 3),
-                'groups', g.groups,
-                'slowestGroup', CASE WHEN s.pending_messages > 0 THEN g.slowest[1] END,
-                'sizeBytes', s.size_bytes,
-                'lagSeconds', queen._lag_seconds(s.oldest_pending_at, s.last_computed_at),
-                'pausedAt', queen._utc_ms((q.queue).paused_at),
-                'heldBy', h.consumer_group,
-                'heldMessages', coalesce(h.messages, 0)) ORDER BY q.rank, q.name),
-            array_agg(queen._page_cursor(p_sort, q.rank, q.name, '') ORDER BY q.rank, q.name),
+                'name', page.name,
+                'namespace', coalesce(page.namespace, ''),
+                'task', coalesce(page.task, ''),
+                'cleanupPolicy', page.cleanup_policy,
+                'createdAt', queen._utc_ms(page.created_at),
+                'countedAt', queen._utc_ms(stats.last_computed_at),
+                'partitions', coalesce(stats.child_count, 0),
+                'messages', coalesce(stats.total_messages, 0),
+                'pending', coalesce(stats.pending_messages - page.unpassed, 0),
+                'processing', coalesce(stats.processing_messages, 0),
+                'deadLetters', coalesce(stats.dead_letter_messages, 0),
+                'oldestPendingAt', queen._utc_ms(stats.oldest_pending_at),
+                'retainedBytes', CASE WHEN stats.segment_count > 0 OR stats.total_messages = 0 THEN stats.retained_bytes END,
+                'pushedPerSecond', round(coalesce(stats.pushed_per_second, 0)::numeric, 3),
+                'consumedPerSecond', round(coalesce(consumers.rate, 0)::numeric, 3),
+                'groups', consumers.groups,
+                'slowestGroup', CASE WHEN stats.pending_messages > 0 THEN consumers.slowest[1] END,
+                'sizeBytes', stats.size_bytes,
+                'lagSeconds', queen._lag_seconds(stats.oldest_pending_at, stats.last_computed_at),
+                'pausedAt', queen._utc_ms((page.queue).paused_at),
+                'heldBy', holder.consumer_group,
+                'heldMessages', coalesce(holder.messages, 0)) ORDER BY page.rank, page.name),
+            array_agg(queen._page_cursor(p_sort, page.rank, page.name, '') ORDER BY page.rank, page.name),
             p_limit, (SELECT count(*) FROM matching))
-        FROM page q
-        LEFT JOIN LATERAL (SELECT * FROM queen.stats x WHERE x.queue_id = q.id OFFSET 0) s ON true
+        FROM page
+        LEFT JOIN LATERAL (SELECT * FROM queen.stats x WHERE x.queue_id = page.id OFFSET 0) stats ON true
         CROSS JOIN LATERAL (
             SELECT count(*) AS groups, sum(x.consumed_per_second) AS rate,
                 array_agg(x.consumer_group ORDER BY x.consumer_group = '__QUEUE_MODE__', x.lag DESC, x.consumer_group)
                     FILTER (WHERE x.lag > 0) AS slowest
-            FROM queen.group_stats x WHERE x.queue_id = q.id
-        ) g
-        LEFT JOIN queen._held_by(ARRAY(SELECT p.queue FROM page p), p_current => false) h ON h.queue_id = q.id);
+            FROM queen.group_stats x WHERE x.queue_id = page.id
+        ) consumers
+        LEFT JOIN queen._held_by(ARRAY(SELECT p.queue FROM page p), p_current => false) holder ON holder.queue_id = page.id);
 END $$;
 COMMENT ON FUNCTION queen.list_queue_stats_v1(text, text, text, integer, text, uuid) IS
 'Returns a page of queues with their counts from the last statistics refresh. p_search matches part of the name in '

@@ -31,18 +31,21 @@ BEGIN
     IF NOT v_busy THEN
         v_since := queen._take_changes_since('retained_bytes');
         -- A queue that had no row in queen.stats at its last measurement has messages but no segments there.
-        SELECT array_agg(q.id) FILTER (WHERE d.due AND r.id IS NULL), array_agg(r.id) FILTER (WHERE d.due AND r.id = q.id),
-            sum(d.size) FILTER (WHERE d.due AND r.id IS NULL) > sum(d.size) / 4
+        SELECT array_agg(queue.id) FILTER (WHERE work.due AND ranged.id IS NULL),
+            array_agg(ranged.id) FILTER (WHERE work.due AND ranged.id = queue.id),
+            sum(work.size) FILTER (WHERE work.due AND ranged.id IS NULL) > sum(work.size) / 4
         INTO v_queues, v_ranged, v_scan
-        FROM queen.queues q
-        LEFT JOIN queen.stats s ON s.queue_id = q.id
-        LEFT JOIN (SELECT DISTINCT x.queue_id FROM queen.counted_ranges x WHERE p_changed_only) r (id) ON r.id = q.id
-        LEFT JOIN queen._changed_logs(CASE WHEN p_changed_only THEN v_since ELSE '-infinity' END) c (id) ON c.id = q.id
+        FROM queen.queues queue
+        LEFT JOIN queen.stats ON stats.queue_id = queue.id
+        LEFT JOIN (SELECT DISTINCT x.queue_id FROM queen.counted_ranges x WHERE p_changed_only) ranged (id)
+            ON ranged.id = queue.id
+        LEFT JOIN queen._changed_logs(CASE WHEN p_changed_only THEN v_since ELSE '-infinity' END) changed (id)
+            ON changed.id = queue.id
         CROSS JOIN LATERAL (
-            SELECT c.id IS NOT NULL OR coalesce(s.segment_count = 0 AND s.total_messages > 0, true) AS due,
-                1 + coalesce(s.child_count + s.segment_count, 0) AS size
-        ) d
-        WHERE q.deleted_at IS NULL;
+            SELECT changed.id IS NOT NULL OR coalesce(stats.segment_count = 0 AND stats.total_messages > 0, true) AS due,
+                1 + coalesce(stats.child_count + stats.segment_count, 0) AS size
+        ) work
+        WHERE queue.deleted_at IS NULL;
         -- The planner's statistics cannot tell a small queue from a large one beside it.
         PERFORM set_config('enable_seqscan', (v_scan IS TRUE)::text, true);
         SELECT array_agg(m.queue_id), array_agg(m.bytes), array_agg(m.segments) INTO v_queues, v_bytes, v_segments

@@ -44,19 +44,20 @@ CREATE OR REPLACE FUNCTION queen._measure_ranges(p_queue_ids uuid[])
 RETURNS TABLE (queue_id uuid, bytes bigint, segments bigint)
 LANGUAGE sql VOLATILE AS $$
     WITH measured AS MATERIALIZED (
-        SELECT q.id, (r.stored).first_id, (r.stored).counted_at, w.is_unwritten AND NOT k.is_known AS is_new,
-            CASE WHEN k.is_known THEN (r.stored).retained_bytes ELSE m.bytes END AS bytes,
-            CASE WHEN k.is_known THEN (r.stored).segments ELSE m.segments END AS segments
-        FROM unnest(p_queue_ids) q (id)
-        CROSS JOIN LATERAL queen._ranges(q.id) r
-        CROSS JOIN LATERAL (SELECT r.is_current OR (r.stored).row_versions IS NOT NULL AS is_unwritten) w
-        CROSS JOIN LATERAL (SELECT w.is_unwritten AND (r.stored).segments IS NOT NULL AS is_known) k
+        SELECT queue.id, (ranges.stored).first_id, (ranges.stored).counted_at,
+            writes.is_unwritten AND NOT earlier.is_known AS is_new,
+            CASE WHEN earlier.is_known THEN (ranges.stored).retained_bytes ELSE fresh.bytes END AS bytes,
+            CASE WHEN earlier.is_known THEN (ranges.stored).segments ELSE fresh.segments END AS segments
+        FROM unnest(p_queue_ids) queue (id)
+        CROSS JOIN LATERAL queen._ranges(queue.id) ranges
+        CROSS JOIN LATERAL (SELECT ranges.is_current OR (ranges.stored).row_versions IS NOT NULL AS is_unwritten) writes
+        CROSS JOIN LATERAL (SELECT writes.is_unwritten AND (ranges.stored).segments IS NOT NULL AS is_known) earlier
         CROSS JOIN LATERAL (
             SELECT coalesce(sum(s.bytes), 0) AS bytes, coalesce(sum(s.segments), 0) AS segments
-            FROM queen._range_partitions(q.id, (r.stored).first_id, r.next_id) p
+            FROM queen._range_partitions(queue.id, (ranges.stored).first_id, ranges.next_id) p
             CROSS JOIN LATERAL queen._stored(p.id, p.log_start) s
-            WHERE NOT k.is_known
-        ) m
+            WHERE NOT earlier.is_known
+        ) fresh
     ), kept AS (
         UPDATE queen.counted_ranges r SET retained_bytes = m.bytes, segments = m.segments
         FROM measured m

@@ -44,26 +44,26 @@ DECLARE
     v_waiting uuid[] := CASE WHEN NOT p_all THEN queen._count_ranges_ahead(p_at) END;
 BEGIN
     WITH sized AS (
-        SELECT q.id, s.counted_at,
+        SELECT queue.id, stats.counted_at,
             -- Storing the counts of a queue costs about as much as reading ten rows.
-            (10 + coalesce(r.size, coalesce(s.child_count + s.dead_letter_messages + s.open_messages / 10, 0)
-                + coalesce(g.cursors, 0)))::float8 AS size,
+            (10 + coalesce(ranges.size, coalesce(stats.child_count + stats.dead_letter_messages + stats.open_messages / 10, 0)
+                + coalesce(groups.cursors, 0)))::float8 AS size,
             -- Statistics that an earlier release has stored lack the size.
-            (c.id IS NOT NULL OR s.outdated OR s.size_bytes IS NULL OR r.is_new OR q.id = ANY (v_waiting)
-                OR s.pushed_per_second + s.ingested_per_second + s.processed_per_second > 0) IS TRUE AS changed
-        FROM queen.queues q
-        LEFT JOIN queen.stats s ON s.queue_id = q.id
+            (touched.id IS NOT NULL OR stats.outdated OR stats.size_bytes IS NULL OR ranges.is_new OR queue.id = ANY (v_waiting)
+                OR stats.pushed_per_second + stats.ingested_per_second + stats.processed_per_second > 0) IS TRUE AS changed
+        FROM queen.queues queue
+        LEFT JOIN queen.stats ON stats.queue_id = queue.id
         LEFT JOIN (
             SELECT x.queue_id, sum(x.partitions::float8) AS cursors FROM queen.group_stats x GROUP BY x.queue_id
-        ) g ON g.queue_id = q.id
+        ) groups ON groups.queue_id = queue.id
         LEFT JOIN (
             -- Each count includes one finished range.
             SELECT x.queue_id, sum(CASE WHEN x.finished THEN 0 ELSE x.size END)
                 + coalesce(max(x.size) FILTER (WHERE x.finished), 0) AS size, bool_or(x.counts IS NULL) AS is_new
             FROM queen.counted_ranges x GROUP BY x.queue_id
-        ) r ON r.queue_id = q.id
-        LEFT JOIN unnest(v_changed) c (id) ON c.id = q.id
-        WHERE q.deleted_at IS NULL
+        ) ranges ON ranges.queue_id = queue.id
+        LEFT JOIN unnest(v_changed) touched (id) ON touched.id = queue.id
+        WHERE queue.deleted_at IS NULL
     ),
     waiting AS (
         SELECT z.*, greatest((sum(z.size) OVER smaller + z.size * (count(*) OVER alike - count(*) OVER smaller))

@@ -55,19 +55,20 @@ LANGUAGE sql STABLE AS $$
     ),
     point AS (
         SELECT
-            at, b.minutes * 60.0 AS seconds, w.loop_lag, w.max_loop_lag, w.free_slots, w.db_errors, w.dead, m.*,
-            CASE WHEN p_queue_ids IS NULL THEN w.pushed ELSE p.pushed END AS pushed,
-            CASE WHEN p_queue_ids IS NULL THEN w.acked ELSE p.acked END AS acked,
-            CASE WHEN p_queue_ids IS NULL THEN w.popped ELSE p.popped END AS popped,
-            CASE WHEN p_queue_ids IS NULL THEN w.lag ELSE p.lag END AS lag,
-            CASE WHEN p_queue_ids IS NULL THEN w.max_lag ELSE p.max_lag END AS max_lag,
-            CASE WHEN p_queue_ids IS NULL THEN w.ack_failed ELSE p.ack_failed END AS ack_failed
-        FROM wide b
-        CROSS JOIN (SELECT at FROM work UNION SELECT at FROM picked) t (at)
-        LEFT JOIN work w USING (at)
-        LEFT JOIN picked p USING (at)
-        LEFT JOIN (SELECT m.at AS machine_at, m.cpu_user, m.cpu_sys, m.rss, m.active, m.idle, m.size FROM machine m) m
-            ON m.machine_at = at
+            at, wide.minutes * 60.0 AS seconds, work.loop_lag, work.max_loop_lag, work.free_slots, work.db_errors,
+            work.dead, machines.*,
+            CASE WHEN p_queue_ids IS NULL THEN work.pushed ELSE picked.pushed END AS pushed,
+            CASE WHEN p_queue_ids IS NULL THEN work.acked ELSE picked.acked END AS acked,
+            CASE WHEN p_queue_ids IS NULL THEN work.popped ELSE picked.popped END AS popped,
+            CASE WHEN p_queue_ids IS NULL THEN work.lag ELSE picked.lag END AS lag,
+            CASE WHEN p_queue_ids IS NULL THEN work.max_lag ELSE picked.max_lag END AS max_lag,
+            CASE WHEN p_queue_ids IS NULL THEN work.ack_failed ELSE picked.ack_failed END AS ack_failed
+        FROM wide
+        CROSS JOIN (SELECT at FROM work UNION SELECT at FROM picked) buckets (at)
+        LEFT JOIN work USING (at)
+        LEFT JOIN picked USING (at)
+        LEFT JOIN (SELECT m.at AS machine_at, m.cpu_user, m.cpu_sys, m.rss, m.active, m.idle, m.size FROM machine m) machines
+            ON machines.machine_at = at
     )
     SELECT coalesce(json_agg(json_build_object(
         'timestamp', queen._utc_ms(p.at),

@@ -59,44 +59,48 @@ DECLARE
 BEGIN
     WITH queue AS MATERIALIZED (
         SELECT
-            s.stat_key, s.tenant_id, s.pending_messages - w.unpassed AS pending, s.dead_letter_messages AS dead,
-            s.oldest_pending_at AS oldest, s.last_computed_at, w.seconds,
-            c.pending - least(w.unpassed, c.pending) AS new_pending,
-            s.max_lag_seconds AS lag, queen._lag_seconds(c.oldest_pending_at, p_at) AS new_lag,
-            greatest(c.pushed - s.pushed_total, 0) AS pushed,
-            coalesce(round(g.rate * w.seconds), 0) AS consumed,
-            c.queue_id AS counted_id, s.queue_id = ANY (p_outdated) AS outdated,
-            s.queue_id = ANY (p_deleted) OR c.queue_id IS NOT NULL AND (g.rate > 0
-                OR c.pending > 0 AND s.queue_id IN (SELECT k.queue_id FROM queen.task_counts k)
-                OR (s.pushed_total, s.pending_messages, s.dead_letter_messages, s.oldest_pending_at)
-                    IS DISTINCT FROM (c.pushed, c.pending, c.dead, c.oldest_pending_at)) AS changed
-        FROM queen.stats s
-        LEFT JOIN unnest(r_counts) c ON c.queue_id = s.queue_id
+            stats.stat_key, stats.tenant_id, stats.pending_messages - derived.unpassed AS pending,
+            stats.dead_letter_messages AS dead, stats.oldest_pending_at AS oldest, stats.last_computed_at, derived.seconds,
+            recount.pending - least(derived.unpassed, recount.pending) AS new_pending,
+            stats.max_lag_seconds AS lag, queen._lag_seconds(recount.oldest_pending_at, p_at) AS new_lag,
+            greatest(recount.pushed - stats.pushed_total, 0) AS pushed,
+            coalesce(round(consumers.rate * derived.seconds), 0) AS consumed,
+            recount.queue_id AS counted_id, stats.queue_id = ANY (p_outdated) AS outdated,
+            stats.queue_id = ANY (p_deleted) OR recount.queue_id IS NOT NULL AND (consumers.rate > 0
+                OR recount.pending > 0 AND stats.queue_id IN (SELECT k.queue_id FROM queen.task_counts k)
+                OR (stats.pushed_total, stats.pending_messages, stats.dead_letter_messages, stats.oldest_pending_at)
+                    IS DISTINCT FROM (recount.pushed, recount.pending, recount.dead, recount.oldest_pending_at)) AS changed
+        FROM queen.stats
+        LEFT JOIN unnest(r_counts) recount ON recount.queue_id = stats.queue_id
         LEFT JOIN (
             SELECT x.queue_id, sum(x.consumed_per_second) AS rate FROM queen.group_stats x
             WHERE x.consumed_per_second > 0
             GROUP BY x.queue_id
-        ) g ON g.queue_id = c.queue_id
+        ) consumers ON consumers.queue_id = recount.queue_id
         CROSS JOIN LATERAL (
-            SELECT queen._seconds_between(s.last_computed_at, p_at) AS seconds, coalesce((v_unpassed -> s.stat_key)::bigint, 0) AS unpassed
-        ) w
-        WHERE s.stat_type = 'queue'
+            SELECT queen._seconds_between(stats.last_computed_at, p_at) AS seconds,
+                coalesce((v_unpassed -> stats.stat_key)::bigint, 0) AS unpassed
+        ) derived
+        WHERE stats.stat_type = 'queue'
     ),
     subject AS MATERIALIZED (
         SELECT 'queue' AS stat_type, q.stat_key, q.tenant_id, q.seconds, q.pushed, q.consumed, q.dead, q.pending,
             q.new_pending, q.oldest, q.lag, q.new_lag
         FROM queue q WHERE q.changed
         UNION ALL
-        SELECT 'group', queen._group_history_key(queue_id, consumer_group), q.tenant_id, q.seconds, 0,
-            coalesce(round(g.consumed_per_second * q.seconds), 0), 0, coalesce(f.lag, 0) - u.jobs, greatest(g.lag - u.jobs, 0),
-            f.oldest_pending_at, queen._lag_seconds(f.oldest_pending_at, q.last_computed_at),
-            queen._lag_seconds(g.oldest_pending_at, p_at)
-        FROM unnest(r_former) f
-        FULL JOIN queen.group_stats g USING (queue_id, consumer_group)
-        JOIN queue q ON q.counted_id = queue_id
-        CROSS JOIN LATERAL (SELECT greatest(f.lag - (v_unfinished -> (queue_id || consumer_group))::bigint, 0)) u (jobs)
-        WHERE g.consumed_per_second > 0 OR g.lag > 0 AND v_unfinished ? (queue_id || consumer_group)
-           OR (coalesce(f.lag, 0), f.oldest_pending_at) IS DISTINCT FROM (coalesce(g.lag, 0), g.oldest_pending_at)
+        SELECT 'group', queen._group_history_key(queue_id, consumer_group), queue.tenant_id, queue.seconds, 0,
+            coalesce(round(latest.consumed_per_second * queue.seconds), 0), 0, coalesce(former.lag, 0) - unpassed.jobs,
+            greatest(latest.lag - unpassed.jobs, 0), former.oldest_pending_at,
+            queen._lag_seconds(former.oldest_pending_at, queue.last_computed_at),
+            queen._lag_seconds(latest.oldest_pending_at, p_at)
+        FROM unnest(r_former) former
+        FULL JOIN queen.group_stats latest USING (queue_id, consumer_group)
+        JOIN queue ON queue.counted_id = queue_id
+        CROSS JOIN LATERAL (SELECT greatest(former.lag - (v_unfinished -> (queue_id || consumer_group))::bigint,
+            0)) unpassed (jobs)
+        WHERE latest.consumed_per_second > 0 OR latest.lag > 0 AND v_unfinished ? (queue_id || consumer_group)
+           OR (coalesce(former.lag, 0), former.oldest_pending_at) IS DISTINCT FROM (coalesce(latest.lag, 0),
+               latest.oldest_pending_at)
     ),
     -- Each step covers the time from start_age to end_age seconds before this refresh.
     step AS MATERIALIZED (

@@ -66,35 +66,40 @@ CREATE OR REPLACE FUNCTION queen._task_states(p_tenant_id uuid) RETURNS TABLE (
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN QUERY
-    SELECT t.id, t.name, t.consumer_group, t.paused, t.workers, t.running,
-        t.pending > 0 AND NOT t.paused AND t.workers = 0 AND t.leases = 0 AND (
+    SELECT task_state.id, task_state.name, task_state.consumer_group, task_state.paused, task_state.workers, task_state.running,
+        task_state.pending > 0 AND NOT task_state.paused AND task_state.workers = 0 AND task_state.leases = 0 AND (
             SELECT true FROM queen.group_activity a
-            WHERE a.queue_id = t.id AND a.consumer_group = t.consumer_group AND a.last_active_at > now() - interval '2 minutes'
-            LIMIT 1) IS NULL AND (SELECT c.due > 0 FROM queen.task_counts c WHERE c.queue_id = t.id) IS NOT FALSE,
-        t.pending, t.lag_seconds * sign(t.pending)::integer, t.dead_letters, t.counted_at
+            WHERE a.queue_id = task_state.id AND a.consumer_group = task_state.consumer_group
+              AND a.last_active_at > now() - interval '2 minutes'
+            LIMIT 1) IS NULL AND (SELECT c.due > 0 FROM queen.task_counts c WHERE c.queue_id = task_state.id) IS NOT FALSE,
+        task_state.pending, task_state.lag_seconds * sign(task_state.pending)::integer, task_state.dead_letters,
+        task_state.counted_at
     FROM (
-        SELECT q.id, q.name, d.consumer_group,
-            q.paused_at IS NOT NULL OR q.has_controls AND (
-                SELECT c.paused_at FROM queen._controls(q.id, d.consumer_group) c) IS NOT NULL AS paused,
-            coalesce(w.workers, 0) AS workers, coalesce(w.running, 0) AS running, coalesce(g.leases, 0) AS leases,
+        SELECT live.id, live.name, task.consumer_group,
+            live.paused_at IS NOT NULL OR live.has_controls AND (
+                SELECT c.paused_at FROM queen._controls(live.id, task.consumer_group) c) IS NOT NULL AS paused,
+            coalesce(reports.workers, 0) AS workers, coalesce(reports.running, 0) AS running,
+            coalesce(group_counts.leases, 0) AS leases,
             -- A group that is new or deleted has no stored counts.
-            greatest(coalesce(g.lag, s.total_messages) - CASE WHEN w.workers IS NULL
-                AND coalesce(g.lag, s.total_messages) BETWEEN 1 AND 1000
-                THEN queen._count_canceled(q.id, d.consumer_group) ELSE 0 END, 0) AS pending,
-            queen._lag_seconds(CASE WHEN g.lag IS NULL THEN s.oldest_pending_at ELSE g.oldest_pending_at END,
-                s.last_computed_at) AS lag_seconds,
-            coalesce(s.dead_letter_messages, 0) AS dead_letters, s.last_computed_at AS counted_at
-        FROM queen._tasks() d
-        JOIN queen.queues q ON q.id = d.queue_id
-        LEFT JOIN queen.stats s ON s.queue_id = q.id
-        LEFT JOIN queen.group_stats g ON g.queue_id = q.id AND g.consumer_group = d.consumer_group
+            greatest(coalesce(group_counts.lag, stats.total_messages) - CASE WHEN reports.workers IS NULL
+                AND coalesce(group_counts.lag, stats.total_messages) BETWEEN 1 AND 1000
+                THEN queen._count_canceled(live.id, task.consumer_group) ELSE 0 END, 0) AS pending,
+            queen._lag_seconds(CASE WHEN group_counts.lag IS NULL THEN stats.oldest_pending_at
+                ELSE group_counts.oldest_pending_at END,
+                stats.last_computed_at) AS lag_seconds,
+            coalesce(stats.dead_letter_messages, 0) AS dead_letters, stats.last_computed_at AS counted_at
+        FROM queen._tasks() task
+        JOIN queen.queues live ON live.id = task.queue_id
+        LEFT JOIN queen.stats ON stats.queue_id = live.id
+        LEFT JOIN queen.group_stats group_counts
+            ON group_counts.queue_id = live.id AND group_counts.consumer_group = task.consumer_group
         LEFT JOIN (
             SELECT x.tenant_id, r.queue, count(DISTINCT x.id) AS workers, sum(r.running) AS running
             FROM queen.workers x, jsonb_to_recordset(x.tasks) r (queue text, running integer)
             WHERE x.reported_at > now() - queen._worker_timeout() AND (p_tenant_id IS NULL OR x.tenant_id = p_tenant_id)
             GROUP BY x.tenant_id, r.queue
-        ) w ON w.tenant_id = d.tenant_id AND w.queue = d.queue
-        WHERE p_tenant_id IS NULL OR d.tenant_id = p_tenant_id
+        ) reports ON reports.tenant_id = task.tenant_id AND reports.queue = task.queue
+        WHERE p_tenant_id IS NULL OR task.tenant_id = p_tenant_id
         OFFSET 0
-    ) t;
+    ) task_state;
 END $$;

@@ -53,20 +53,24 @@ CREATE OR REPLACE FUNCTION queen._add_passed_jobs(r_rows queen.ended_attempts[])
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     INSERT INTO queen.task_endings AS e (queue_id, ending, passed)
-    SELECT t.queue_id, n.ending, sum(n.jobs)
-    FROM queen._task_outcomes(r_rows, '{canceled,skipped}') t
-    CROSS JOIN LATERAL (SELECT x AS part FROM queen.log_partitions x WHERE x.id = t.partition_id OFFSET 0) p
-    CROSS JOIN LATERAL (SELECT (u.o).*, u.ended_at FROM (SELECT unnest(t.outcomes) AS o, unnest(t.times) AS ended_at) u) a
+    SELECT batch.queue_id, endings.ending, sum(endings.jobs)
+    FROM queen._task_outcomes(r_rows, '{canceled,skipped}') batch
+    CROSS JOIN LATERAL (SELECT x AS part FROM queen.log_partitions x WHERE x.id = batch.partition_id OFFSET 0) parent
+    CROSS JOIN LATERAL (SELECT (u.o).*, u.ended_at
+        FROM (SELECT unnest(batch.outcomes) AS o, unnest(batch.times) AS ended_at) u) outcome
     CROSS JOIN LATERAL (
         SELECT count(*) AS jobs FROM queen.log_cancellations k
-        WHERE k.partition_id = t.partition_id AND k."offset" BETWEEN a.first_offset AND a.last_offset AND k.expires_at <= a.ended_at
-          AND (a.attempts = 0 OR k."offset" > a.first_offset) AND NOT queen._is_canceled(t.partition_id, a.consumer_group, k."offset")) x
+        WHERE k.partition_id = batch.partition_id AND k."offset" BETWEEN outcome.first_offset AND outcome.last_offset
+          AND k.expires_at <= outcome.ended_at
+          AND (outcome.attempts = 0 OR k."offset" > outcome.first_offset)
+          AND NOT queen._is_canceled(batch.partition_id, outcome.consumer_group, k."offset")) expired
     CROSS JOIN LATERAL (VALUES
-        ('expired', x.jobs),
-        ('canceled', a.last_offset - a.first_offset + 1 - x.jobs - CASE WHEN (p.part).last_gap IS NULL THEN 0
-            ELSE queen._count_offsets(queen._gaps(p.part, a.first_offset, a.last_offset)) END)
-    ) n (ending, jobs)
-    WHERE n.jobs > 0
+        ('expired', expired.jobs),
+        ('canceled', outcome.last_offset - outcome.first_offset + 1 - expired.jobs - CASE
+            WHEN (parent.part).last_gap IS NULL THEN 0
+            ELSE queen._count_offsets(queen._gaps(parent.part, outcome.first_offset, outcome.last_offset)) END)
+    ) endings (ending, jobs)
+    WHERE endings.jobs > 0
     GROUP BY 1, 2
     ON CONFLICT ON CONSTRAINT task_endings_pkey DO UPDATE SET passed = e.passed + excluded.passed;
 END $$;

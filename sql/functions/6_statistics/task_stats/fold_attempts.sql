@@ -43,24 +43,26 @@ BEGIN
         SELECT m.*, max(m.ended_at) FILTER (WHERE m.kind = 'completed') OVER (PARTITION BY m.queue_id, m.name) AS completed_at
         FROM queen._measure_attempts(r_rows, p_at) m
     ), bucket AS (
-        SELECT u.subject_id, s.step_seconds, s.step_at, s.expires_at, s.queue_id, s.name, m.kind, m.bucket,
-            sum(m.jobs) AS jobs, sum(m.seconds) AS seconds, max(m.completed_at) FILTER (WHERE s.step_seconds = 0) AS completed_at,
-            sum(m.jobs) FILTER (WHERE f.is_since) AS failed_since, sum(m.attempts) FILTER (WHERE f.is_since) AS attempts_since
-        FROM summed m
-        CROSS JOIN LATERAL unnest(CASE WHEN m.name IS NULL THEN ARRAY[m.queue_id, m.tenant_id]
-            ELSE ARRAY[queen._function_id(m.queue_id, m.name)] END) u (subject_id)
+        SELECT subject.subject_id, step.step_seconds, step.step_at, step.expires_at, step.queue_id, step.name,
+            summed.kind, summed.bucket, sum(summed.jobs) AS jobs, sum(summed.seconds) AS seconds,
+            max(summed.completed_at) FILTER (WHERE step.step_seconds = 0) AS completed_at,
+            sum(summed.jobs) FILTER (WHERE failure.is_since) AS failed_since,
+            sum(summed.attempts) FILTER (WHERE failure.is_since) AS attempts_since
+        FROM summed
+        CROSS JOIN LATERAL unnest(CASE WHEN summed.name IS NULL THEN ARRAY[summed.queue_id, summed.tenant_id]
+            ELSE ARRAY[queen._function_id(summed.queue_id, summed.name)] END) subject (subject_id)
         CROSS JOIN LATERAL (
             SELECT r.step_seconds, b.at AS step_at, b.at + (r.kept_seconds + r.step_seconds) * interval '1 s' AS expires_at,
                 NULL::uuid AS queue_id, NULL AS name
-            FROM queen._history_resolutions() r, date_bin(r.step_seconds * interval '1 s', m.step_at, 'epoch') b (at)
+            FROM queen._history_resolutions() r, date_bin(r.step_seconds * interval '1 s', summed.step_at, 'epoch') b (at)
             UNION ALL
             -- The totals start again after a month without a job. Prometheus takes that for a restart.
             SELECT 0, 'epoch', date_bin('1 day', p_at, 'epoch') + interval '744 hours',
-                CASE WHEN m.name IS NOT NULL THEN m.queue_id END, m.name
-            WHERE u.subject_id <> m.tenant_id
-        ) s
-        CROSS JOIN LATERAL (SELECT s.step_seconds = 0 AND m.kind = 'dead_letter'
-            AND (m.ended_at <= m.completed_at) IS NOT TRUE) f (is_since)
+                CASE WHEN summed.name IS NOT NULL THEN summed.queue_id END, summed.name
+            WHERE subject.subject_id <> summed.tenant_id
+        ) step
+        CROSS JOIN LATERAL (SELECT step.step_seconds = 0 AND summed.kind = 'dead_letter'
+            AND (summed.ended_at <= summed.completed_at) IS NOT TRUE) failure (is_since)
         GROUP BY 1, 2, 3, 4, 5, 6, 7, 8
     )
     INSERT INTO queen.task_history AS h (subject_id, step_seconds, step_at, expires_at, queue_id, function_name, completed, retried, failed,

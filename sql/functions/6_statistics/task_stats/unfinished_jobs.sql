@@ -9,8 +9,9 @@ CREATE OR REPLACE FUNCTION queen._unfinished_jobs(h queen.partition_head, c quee
 RETURNS TABLE (at bigint, jobs bigint, behind bigint, state text, error text, failed_at timestamptz, failures integer,
     attempts integer, timed_out boolean, stalled_since timestamptz, due_at timestamptz)
 LANGUAGE sql STABLE AS $$
-    SELECT j.at, j.jobs, j.behind, s.state, CASE WHEN s.state = 'retrying' THEN j.error END, coalesce(j.failed_at, j.due_at), j.failures,
-        j.attempts, j.timed_out AND j.state = 'running', CASE WHEN j.state = 'running' THEN j.stalled_since END, j.due_at
+    SELECT job.at, job.jobs, job.behind, shown.state, CASE WHEN shown.state = 'retrying' THEN job.error END,
+        coalesce(job.failed_at, job.due_at), job.failures, job.attempts, job.timed_out AND job.state = 'running',
+        CASE WHEN job.state = 'running' THEN job.stalled_since END, job.due_at
     FROM (
         SELECT m."offset" AS at, 1::bigint AS jobs, 0::bigint AS behind, queen._open_state(m, p_now) AS state,
             queen._open_error(m, p_now) AS error, m.last_error_at AS failed_at, m.failures, m.attempts,
@@ -18,20 +19,22 @@ LANGUAGE sql STABLE AS $$
         FROM queen.log_open_messages m
         WHERE c.next_due IS NOT NULL AND m.partition_id = h.id AND m.consumer_group = c.consumer_group AND m."offset" >= h.log_start
         UNION ALL
-        SELECT n.at, queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, n.at - 1) - b.jobs, b.jobs,
-            x.state, queen._cursor_error(c, n.at, x.state, p_now), c.last_error_at,
-            c.batch_retry_count, queen._deliveries(c, n.at), c.lease_timed_out, c.stalled_since,
-            greatest(c.retry_at, c.lease_expires_at, CASE WHEN x.state = 'retrying' THEN c.last_error_at END), c.lease_acquired_at
-        FROM (SELECT greatest(c.committed + 1, h.log_start)) n (at),
-            LATERAL (SELECT least(queen._last_tried(c, n.at), h.head_offset)) t (last),
-            LATERAL (SELECT queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, t.last)) b (jobs),
-            LATERAL (SELECT queen._next_state(c, n.at, p_now) OFFSET 0) x (state)
-        WHERE n.at <= h.head_offset
+        SELECT next_job.at, queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, next_job.at - 1)
+            - later.jobs, later.jobs,
+            judged.state, queen._cursor_error(c, next_job.at, judged.state, p_now), c.last_error_at,
+            c.batch_retry_count, queen._deliveries(c, next_job.at), c.lease_timed_out, c.stalled_since,
+            greatest(c.retry_at, c.lease_expires_at, CASE WHEN judged.state = 'retrying' THEN c.last_error_at END),
+            c.lease_acquired_at
+        FROM (SELECT greatest(c.committed + 1, h.log_start)) next_job (at),
+            LATERAL (SELECT least(queen._last_tried(c, next_job.at), h.head_offset)) tried (last),
+            LATERAL (SELECT queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, tried.last)) later (jobs),
+            LATERAL (SELECT queen._next_state(c, next_job.at, p_now) OFFSET 0) judged (state)
+        WHERE next_job.at <= h.head_offset
         OFFSET 0
-    ) j, LATERAL (
-        SELECT CASE WHEN j.state = 'retrying' AND queen._is_postponed(j.due_at, j.leased_at, j.failed_at, p_now)
-            THEN 'postponed' ELSE j.state END
-    ) s (state)
+    ) job, LATERAL (
+        SELECT CASE WHEN job.state = 'retrying' AND queen._is_postponed(job.due_at, job.leased_at, job.failed_at, p_now)
+            THEN 'postponed' ELSE job.state END
+    ) shown (state)
 $$;
 
 /*

@@ -74,15 +74,17 @@ CREATE OR REPLACE FUNCTION queen._record_future_arrivals(p_partition_ids uuid[],
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     INSERT INTO queen.log_timer_outcomes (job_hash, deliver_at, state, partition_id, "offset")
-    SELECT queen._job_hash(f.tenant_id, f.queue, CASE WHEN queen._is_default_or_spread(p.name) THEN 'Default' ELSE p.name END, job.id),
-        queen._id_time(job.id), 'fired', f.partition_id, f.base_offset + job.number - 1
-    FROM queen._future_segments(p_partition_ids, p_now) f
-    JOIN queen.log_partitions p ON p.id = f.partition_id
-    JOIN queen.log_segments s ON s.partition_id = f.partition_id AND s.base_offset = f.base_offset AND s.offsets IS NULL
-    CROSS JOIN LATERAL unnest(s.transaction_ids) WITH ORDINALITY job (id, number)
+    SELECT queen._job_hash(future.tenant_id, future.queue,
+        CASE WHEN queen._is_default_or_spread(part.name) THEN 'Default' ELSE part.name END, job.id),
+        queen._id_time(job.id), 'fired', future.partition_id, future.base_offset + job.number - 1
+    FROM queen._future_segments(p_partition_ids, p_now) future
+    JOIN queen.log_partitions part ON part.id = future.partition_id
+    JOIN queen.log_segments segment
+        ON segment.partition_id = future.partition_id AND segment.base_offset = future.base_offset AND segment.offsets IS NULL
+    CROSS JOIN LATERAL unnest(segment.transaction_ids) WITH ORDINALITY job (id, number)
     -- Other UUIDs have random bits in place of the position, which are almost never so low.
     WHERE queen._id_position(job.id) < queen._first_position(pg_current_xact_id()) AND queen._id_time(job.id) > p_now
-    ORDER BY f.created_at -- a redriven job has its id again
+    ORDER BY future.created_at -- a redriven job has its id again
     ON CONFLICT DO NOTHING;
 END $$;
 

@@ -82,63 +82,69 @@ BEGIN
     END IF;
     v_needed := queen._needed_tombstones(r_at.partition_id, v_bases, v_siblings, coalesce(p_expire_before, 'infinity'));
 
-    SELECT array_agg(ROW(s.base_offset, s.end_offset, s.frames, s.bytes, f.frames, f.bytes, coalesce(f.payloads, '{}'),
-        CASE WHEN s.transaction_ids IS NOT NULL THEN queen._unless_all_null(f.txns) END, queen._unless_all_null(f.keys),
-        CASE WHEN s.trace_ids IS NOT NULL THEN f.traces END,
-        CASE WHEN s.producer_subs IS NOT NULL THEN queen._unless_all_null(f.subs) END,
-        coalesce(f.offsets, '{}'), f.buried, f.buried_at, f.tombstones, d.gone,
-        queen._unless_all_null(f.headers))::queen.compacted_segment ORDER BY s.base_offset)
+    SELECT array_agg(ROW(segment.base_offset, segment.end_offset, segment.frames, segment.bytes, rebuilt.frames,
+        rebuilt.bytes, coalesce(rebuilt.payloads, '{}'),
+        CASE WHEN segment.transaction_ids IS NOT NULL THEN queen._unless_all_null(rebuilt.txns) END,
+        queen._unless_all_null(rebuilt.keys),
+        CASE WHEN segment.trace_ids IS NOT NULL THEN rebuilt.traces END,
+        CASE WHEN segment.producer_subs IS NOT NULL THEN queen._unless_all_null(rebuilt.subs) END,
+        coalesce(rebuilt.offsets, '{}'), rebuilt.buried, rebuilt.buried_at, rebuilt.tombstones, dirty.gone,
+        queen._unless_all_null(rebuilt.headers))::queen.compacted_segment ORDER BY segment.base_offset)
     INTO segments
-    FROM unnest(v_bases) b (base)
-    JOIN queen.log_segments s ON s.partition_id = r_at.partition_id AND s.base_offset = b.base
+    FROM unnest(v_bases) chosen (base)
+    JOIN queen.log_segments segment ON segment.partition_id = r_at.partition_id AND segment.base_offset = chosen.base
     LEFT JOIN LATERAL (
-        SELECT x.gone FROM queen.log_dirty x WHERE x.partition_id = r_at.partition_id AND x.base_offset = b.base LIMIT 1
-    ) d ON true
+        SELECT x.gone FROM queen.log_dirty x WHERE x.partition_id = r_at.partition_id AND x.base_offset = chosen.base LIMIT 1
+    ) dirty ON true
     CROSS JOIN LATERAL (
-        SELECT count(*) AS slots, count(x.payload) AS whole,
-               count(*) FILTER (WHERE x.kept)::integer AS frames,
-               coalesce(sum(octet_length(x.payload) + coalesce(octet_length(x.txn), 0)
-                   + coalesce(octet_length(x.key), 0) + coalesce(octet_length(x.headers), 0))
-                   FILTER (WHERE x.kept), 0)::bigint AS bytes,
-               array_agg(x.payload) FILTER (WHERE x.kept) AS payloads,
-               array_agg(x.txn) FILTER (WHERE x.kept) AS txns,
-               array_agg(x.key) FILTER (WHERE x.kept) AS keys,
-               array_agg(x.trace) FILTER (WHERE x.kept) AS traces,
-               array_agg(x.sub) FILTER (WHERE x.kept) AS subs,
-               array_agg(x.headers) FILTER (WHERE x.kept) AS headers,
-               array_agg(x.at) FILTER (WHERE x.kept) AS offsets,
-               array_agg(x.key) FILTER (WHERE x.buried) AS buried,
-               array_agg(x.at) FILTER (WHERE x.buried) AS buried_at,
-               coalesce(bool_or(x.kept AND x.latest AND x.dead), false) AS tombstones
+        SELECT count(*) AS slots, count(frame.payload) AS whole,
+               count(*) FILTER (WHERE frame.kept)::integer AS frames,
+               coalesce(sum(octet_length(frame.payload) + coalesce(octet_length(frame.txn), 0)
+                   + coalesce(octet_length(frame.key), 0) + coalesce(octet_length(frame.headers), 0))
+                   FILTER (WHERE frame.kept), 0)::bigint AS bytes,
+               array_agg(frame.payload) FILTER (WHERE frame.kept) AS payloads,
+               array_agg(frame.txn) FILTER (WHERE frame.kept) AS txns,
+               array_agg(frame.key) FILTER (WHERE frame.kept) AS keys,
+               array_agg(frame.trace) FILTER (WHERE frame.kept) AS traces,
+               array_agg(frame.sub) FILTER (WHERE frame.kept) AS subs,
+               array_agg(frame.headers) FILTER (WHERE frame.kept) AS headers,
+               array_agg(frame.at) FILTER (WHERE frame.kept) AS offsets,
+               array_agg(frame.key) FILTER (WHERE frame.buried) AS buried,
+               array_agg(frame.at) FILTER (WHERE frame.buried) AS buried_at,
+               coalesce(bool_or(frame.kept AND frame.latest AND frame.dead), false) AS tombstones
         FROM (
             -- Array order is preserved, because the lateral lookup can only be a nested loop. If the bitmap of
             -- obsolete frames is present, only tombstones need the lookup.
-            SELECT f.*, k."offset" = f.at AS latest, v.buried,
-                   NOT (f.gone OR v.buried OR f.unsure AND coalesce(k."offset" > f.at, false)) AS kept
+            SELECT marked.*, newest."offset" = marked.at AS latest, burial.buried,
+                   NOT (marked.gone OR burial.buried OR marked.unsure AND coalesce(newest."offset" > marked.at, false)) AS kept
             FROM (
-                SELECT g.*, queen._is_tombstone(g.payload) AND g.at NOT IN (SELECT unnest(v_needed)) AS dead,
-                       d.gone IS NULL AS unsure,
-                       d.gone IS NOT NULL AND get_bit(d.gone, (g.at - s.base_offset)::integer) = 1 AS gone
+                SELECT unpacked.*, queen._is_tombstone(unpacked.payload) AND unpacked.at NOT IN (SELECT unnest(v_needed)) AS dead,
+                       dirty.gone IS NULL AS unsure,
+                       dirty.gone IS NOT NULL AND get_bit(dirty.gone, (unpacked.at - segment.base_offset)::integer) = 1 AS gone
                 FROM (
                     SELECT u.payload, u.txn, u.key, u.trace, u.sub, u.headers,
-                           coalesce(u.off, s.base_offset + u.ord - 1) AS at
-                    FROM unnest(s.payloads, s.transaction_ids, s.keys, s.trace_ids, s.producer_subs, s.headers,
-                        s.offsets) WITH ORDINALITY u (payload, txn, key, trace, sub, headers, off, ord)
-                ) g
+                           coalesce(u.off, segment.base_offset + u.ord - 1) AS at
+                    FROM unnest(segment.payloads, segment.transaction_ids, segment.keys, segment.trace_ids,
+                        segment.producer_subs, segment.headers,
+                        segment.offsets) WITH ORDINALITY u (payload, txn, key, trace, sub, headers, off, ord)
+                ) unpacked
                 OFFSET 0
-            ) f
+            ) marked
             LEFT JOIN LATERAL (
                 SELECT l."offset" FROM queen.log_keys l
-                WHERE l.partition_id = r_at.partition_id AND l.key = f.key AND (f.unsure OR f.dead AND NOT f.gone)
+                WHERE l.partition_id = r_at.partition_id AND l.key = marked.key
+                  AND (marked.unsure OR marked.dead AND NOT marked.gone)
                 LIMIT 1
-            ) k ON true
+            ) newest ON true
             CROSS JOIN LATERAL (
-                SELECT coalesce(k."offset" = f.at AND f.dead AND s.created_at < coalesce(p_expire_before, 'infinity'),
+                SELECT coalesce(newest."offset" = marked.at AND marked.dead
+                    AND segment.created_at < coalesce(p_expire_before, 'infinity'),
                     false) AS buried
-            ) v
+            ) burial
             OFFSET 0 -- evaluate once, not once per aggregate
-        ) x
-    ) f
+        ) frame
+    ) rebuilt
     -- Skip corrupt segments.
-    WHERE f.slots = s.frames AND f.whole = s.frames AND (s.offsets IS NULL OR cardinality(s.offsets) = s.frames);
+    WHERE rebuilt.slots = segment.frames AND rebuilt.whole = segment.frames
+      AND (segment.offsets IS NULL OR cardinality(segment.offsets) = segment.frames);
 END $$;

@@ -3,12 +3,12 @@
 CREATE OR REPLACE FUNCTION queen._compacted_queues()
 RETURNS TABLE (id uuid, tenant_id uuid, lag integer, grace integer, settings text, scanned_to timestamptz)
 LANGUAGE sql STABLE AS $$
-    SELECT q.id, q.tenant_id, l.lag, l.grace, o.settings, s.scanned_to
-    FROM queen.queues q
-    CROSS JOIN LATERAL queen._spared_limits(q) l
-    CROSS JOIN LATERAL (SELECT concat_ws(' ', q.cleanup_policy, l.lag, l.grace) AS settings) o
-    CROSS JOIN LATERAL (SELECT * FROM queen._maintenance_position('compaction', q.id, o.settings) OFFSET 0) s
-    WHERE q.cleanup_policy <> 'delete' AND q.deleted_at IS NULL
+    SELECT queue.id, queue.tenant_id, limits.lag, limits.grace, options.settings, scan.scanned_to
+    FROM queen.queues queue
+    CROSS JOIN LATERAL queen._spared_limits(queue) limits
+    CROSS JOIN LATERAL (SELECT concat_ws(' ', queue.cleanup_policy, limits.lag, limits.grace) AS settings) options
+    CROSS JOIN LATERAL (SELECT * FROM queen._maintenance_position('compaction', queue.id, options.settings) OFFSET 0) scan
+    WHERE queue.cleanup_policy <> 'delete' AND queue.deleted_at IS NULL
 $$;
 
 /*

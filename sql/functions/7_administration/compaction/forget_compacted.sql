@@ -54,9 +54,10 @@ DECLARE
 BEGIN
     RETURN (
         WITH shared AS (
-            SELECT DISTINCT o.replaced_by AS at
-            FROM unnest(v_groups) g, unnest(p_removed) gap, unnest(ARRAY[lower(gap), upper(gap) - 1]) e, queen._outcome_at(p_partition_id, g, e) o
-            WHERE o.replaced_by BETWEEN o.first_offset AND o."offset")
+            SELECT DISTINCT outcome.replaced_by AS at
+            FROM unnest(v_groups) group_name, unnest(p_removed) gap, unnest(ARRAY[lower(gap), upper(gap) - 1]) edge,
+                queen._outcome_at(p_partition_id, group_name, edge) outcome
+            WHERE outcome.replaced_by BETWEEN outcome.first_offset AND outcome."offset")
         SELECT p_removed + coalesce(range_agg(queen._just(s.at)), '{}') - coalesce(range_agg(queen._just(s.at)) FILTER (WHERE EXISTS (
             SELECT FROM unnest(v_groups) g, queen._outcome_at(p_partition_id, g, s.at) o, queen._message_offsets(p_partition_id, g, o.first_offset, 1) m
             WHERE o.replaced_by = s.at AND m.at <= o."offset")), '{}')

@@ -82,10 +82,11 @@ BEGIN
             (SELECT d.base_offset FROM queen.log_dirty d WHERE d.partition_id = p_partition_id AND d.base_offset >= p_from
              ORDER BY d.base_offset LIMIT p_max_frames + 1)
             UNION
-            SELECT k.base_offset
-            FROM unindexed n, LATERAL queen._segment_at(p_partition_id, n.base_offset) s, unnest(s.keys) u (key),
-                LATERAL (SELECT x.base_offset FROM queen.log_keys x WHERE x.partition_id = p_partition_id AND x.key = u.key OFFSET 0) k
-            WHERE n.fits AND p_keyed_to > p_from AND k.base_offset >= p_from
+            SELECT newest.base_offset
+            FROM unindexed, LATERAL queen._segment_at(p_partition_id, unindexed.base_offset) segment,
+                unnest(segment.keys) message (key), LATERAL (SELECT x.base_offset FROM queen.log_keys x
+                    WHERE x.partition_id = p_partition_id AND x.key = message.key OFFSET 0) newest
+            WHERE unindexed.fits AND p_keyed_to > p_from AND newest.base_offset >= p_from
         ) b
         CROSS JOIN LATERAL queen._segment_at(p_partition_id, b.base_offset) s
         WINDOW w AS (ORDER BY b.base_offset ROWS UNBOUNDED PRECEDING)

@@ -37,28 +37,28 @@ $$;
 CREATE OR REPLACE FUNCTION queen._doctor_index_bloat(p_bloat_bytes bigint) RETURNS SETOF queen.doctor_row
 LANGUAGE sql STABLE AS $$
     SELECT
-        'bloat', 'warning', i.id::text,
+        'bloat', 'warning', large.id::text,
         format('%s for entries of %s that need about %s; the statement blocks no push or pop',
-            queen._format_bytes(i.bytes), i.table_id, queen._format_bytes(e.needed)),
+            queen._format_bytes(large.bytes), large.table_id, queen._format_bytes(estimate.needed)),
         -- Only a superuser can name the index of a TOAST table.
-        CASE WHEN i.of_toast THEN format('REINDEX TABLE CONCURRENTLY %s;', i.table_id)
-            ELSE format('REINDEX INDEX CONCURRENTLY %s;', i.id) END
+        CASE WHEN large.of_toast THEN format('REINDEX TABLE CONCURRENTLY %s;', large.table_id)
+            ELSE format('REINDEX INDEX CONCURRENTLY %s;', large.id) END
     FROM (SELECT x.*, pg_catalog.pg_relation_size(x.id) AS bytes FROM queen._indexes() x
-        WHERE (x.entry).indisvalid AND pg_catalog.pg_relation_size(x.id) > p_bloat_bytes OFFSET 0) i
-    JOIN pg_catalog.pg_class c ON c.oid = i.id
-    JOIN pg_catalog.pg_am m ON m.oid = c.relam AND m.amname = 'btree'
-    JOIN pg_catalog.pg_stat_all_tables s ON s.relid = (i.entry).indrelid
+        WHERE (x.entry).indisvalid AND pg_catalog.pg_relation_size(x.id) > p_bloat_bytes OFFSET 0) large
+    JOIN pg_catalog.pg_class relation ON relation.oid = large.id
+    JOIN pg_catalog.pg_am method ON method.oid = relation.relam AND method.amname = 'btree'
+    JOIN pg_catalog.pg_stat_all_tables stats ON stats.relid = (large.entry).indrelid
     CROSS JOIN LATERAL (
         SELECT
             -- A TOAST table is never analyzed.
-            (CASE WHEN i.of_toast THEN greatest(c.reltuples, s.n_live_tup + s.n_dead_tup)
-                ELSE greatest(c.reltuples, 0) + s.n_mod_since_analyze + s.n_dead_tup END)::bigint
+            (CASE WHEN large.of_toast THEN greatest(relation.reltuples, stats.n_live_tup + stats.n_dead_tup)
+                ELSE greatest(relation.reltuples, 0) + stats.n_mod_since_analyze + stats.n_dead_tup END)::bigint
                 * (16 + sum(coalesce(nullif(a.attlen, -1), w.avg_width, 200))) AS needed
         FROM pg_catalog.pg_attribute a
-        LEFT JOIN pg_catalog.pg_attribute t ON t.attrelid = s.relid AND t.attnum = (i.entry).indkey[a.attnum - 1]
+        LEFT JOIN pg_catalog.pg_attribute t ON t.attrelid = stats.relid AND t.attnum = (large.entry).indkey[a.attnum - 1]
         LEFT JOIN pg_catalog.pg_stats w
-            ON w.schemaname = s.schemaname AND w.tablename = s.relname AND w.attname = t.attname
-        WHERE a.attrelid = i.id
-    ) e
-    WHERE i.bytes > 4 * e.needed
+            ON w.schemaname = stats.schemaname AND w.tablename = stats.relname AND w.attname = t.attname
+        WHERE a.attrelid = large.id
+    ) estimate
+    WHERE large.bytes > 4 * estimate.needed
 $$;

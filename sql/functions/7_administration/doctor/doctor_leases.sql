@@ -8,34 +8,36 @@
 CREATE OR REPLACE FUNCTION queen._doctor_leases(p_tenant_id uuid) RETURNS SETOF queen.doctor_row
 LANGUAGE sql VOLATILE AS $$
     SELECT
-        CASE WHEN s.is_stuck THEN 'stuck partition' ELSE 'long lease' END,
-        CASE WHEN s.is_stuck THEN queen._detail_severity(s.queue, s.consumer_group) ELSE 'warning' END,
-        format('group %s on partition %s of %s', s.consumer_group, s.partition, queen._queue_label(s.queue)),
-        queen._describe_lease(s.worker_name, s.lease_acquired_at, s.lease_expires_at, nullif(s.reason, 'deliveries'), o.at),
-        CASE WHEN s.is_stuck THEN queen._dead_letter_statement(s.queue, s.consumer_group, s.partition, o.at)
-        WHEN queen._is_task_group((s.queue).id, s.consumer_group)
-            THEN format('SELECT * FROM queen.log_ack_upto_v1(%L, %L, %L, ''{%s}'', p_ok => false);', ARRAY[s.partition_id],
-                ARRAY[s.consumer_group], ARRAY[s.worker_id], s.batch_end)
+        CASE WHEN lease.is_stuck THEN 'stuck partition' ELSE 'long lease' END,
+        CASE WHEN lease.is_stuck THEN queen._detail_severity(lease.queue, lease.consumer_group) ELSE 'warning' END,
+        format('group %s on partition %s of %s', lease.consumer_group, lease.partition, queen._queue_label(lease.queue)),
+        queen._describe_lease(lease.worker_name, lease.lease_acquired_at, lease.lease_expires_at,
+            nullif(lease.reason, 'deliveries'), blocked.at),
+        CASE WHEN lease.is_stuck THEN queen._dead_letter_statement(lease.queue, lease.consumer_group, lease.partition, blocked.at)
+        WHEN queen._is_task_group((lease.queue).id, lease.consumer_group)
+            THEN format('SELECT * FROM queen.log_ack_upto_v1(%L, %L, %L, ''{%s}'', p_ok => false);', ARRAY[lease.partition_id],
+                ARRAY[lease.consumer_group], ARRAY[lease.worker_id], lease.batch_end)
         ELSE format('SELECT queen.seek_consumer_group_v1(%L, %L, p_partition => %L, p_offset => %4$s, '
-            'p_expected_offset => %4$s%s);', (s.queue).name, s.consumer_group, s.partition, s.next_offset,
-            queen._tenant_argument(s.queue)) END
+            'p_expected_offset => %4$s%s);', (lease.queue).name, lease.consumer_group, lease.partition, lease.next_offset,
+            queen._tenant_argument(lease.queue)) END
     FROM (
-        SELECT c.*, q AS queue, p.name AS partition, greatest(c.committed + 1, p.log_start) AS next_offset, r.reason,
-            (r.reason <> 'deliveries') IS TRUE AS is_stuck
-        FROM queen._busy_cursors(statement_timestamp()) c
-        CROSS JOIN LATERAL (SELECT * FROM queen.log_partitions x WHERE x.id = c.partition_id OFFSET 0) p
-        JOIN queen.queues q ON q.id = p.queue_id
-        CROSS JOIN LATERAL (SELECT queen._stuck_reason(c, c.committed, statement_timestamp()) AS reason) r
-        WHERE q.deleted_at IS NULL AND (p_tenant_id IS NULL OR q.tenant_id = p_tenant_id)
-          AND (r.reason <> 'deliveries' OR c.lease_expires_at > statement_timestamp() + interval '6 hours')
-        ORDER BY c.lease_acquired_at, c.partition_id, c.consumer_group
+        SELECT busy.*, live AS queue, part.name AS partition,
+            greatest(busy.committed + 1, part.log_start) AS next_offset, stuck.reason,
+            (stuck.reason <> 'deliveries') IS TRUE AS is_stuck
+        FROM queen._busy_cursors(statement_timestamp()) busy
+        CROSS JOIN LATERAL (SELECT * FROM queen.log_partitions x WHERE x.id = busy.partition_id OFFSET 0) part
+        JOIN queen.queues live ON live.id = part.queue_id
+        CROSS JOIN LATERAL (SELECT queen._stuck_reason(busy, busy.committed, statement_timestamp()) AS reason) stuck
+        WHERE live.deleted_at IS NULL AND (p_tenant_id IS NULL OR live.tenant_id = p_tenant_id)
+          AND (stuck.reason <> 'deliveries' OR busy.lease_expires_at > statement_timestamp() + interval '6 hours')
+        ORDER BY busy.lease_acquired_at, busy.partition_id, busy.consumer_group
         LIMIT 100
-    ) s
+    ) lease
     CROSS JOIN LATERAL (
-        SELECT CASE WHEN s.lease_conflated THEN s.batch_end ELSE coalesce((
-            SELECT n.at FROM queen._message_offsets(s.partition_id, s.consumer_group, s.next_offset, 1) n),
-            s.next_offset) END AS at
-    ) o
+        SELECT CASE WHEN lease.lease_conflated THEN lease.batch_end ELSE coalesce((
+            SELECT n.at FROM queen._message_offsets(lease.partition_id, lease.consumer_group, lease.next_offset, 1) n),
+            lease.next_offset) END AS at
+    ) blocked
 $$;
 
 -- Returns the finding about a lease whose handler is stuck for p_reason, or that is too long if that is NULL.

@@ -7,30 +7,34 @@
  */
 CREATE OR REPLACE FUNCTION queen._doctor_old_jobs(p_tenant_id uuid) RETURNS SETOF queen.doctor_row
 LANGUAGE sql VOLATILE AS $$
-    SELECT 'old job', 'note', queen._queue_label(q),
-        format('job %s has been unfinished since %s. %s Let it finish, or cancel it by its reference, %s', to_json(left(j.id, 100)),
-            queen._utc(j.created_at), CASE WHEN queen._is_unordered(j.partition_id, j.consumer_group)
-                THEN format('It keeps only its segment, which has %s.', queen._pluralize(j.frames, 'job'))
-                ELSE format('It keeps %s of partition %s.', queen._pluralize(j.later, 'later job'), to_json(j.partition)) END,
-            queen.reference_v1(q.name, j.partition, j.id, j.at)),
+    SELECT 'old job', 'note', queen._queue_label(task_queue),
+        format('job %s has been unfinished since %s. %s Let it finish, or cancel it by its reference, %s', to_json(left(job.id, 100)),
+            queen._utc(job.created_at), CASE WHEN queen._is_unordered(job.partition_id, job.consumer_group)
+                THEN format('It keeps only its segment, which has %s.', queen._pluralize(job.frames, 'job'))
+                ELSE format('It keeps %s of partition %s.', queen._pluralize(job.later, 'later job'), to_json(job.partition)) END,
+            queen.reference_v1(task_queue.name, job.partition, job.id, job.at)),
         NULL
-    FROM queen.queues q
-    CROSS JOIN LATERAL (SELECT clock_timestamp() - make_interval(secs => q.completed_retention_seconds) OFFSET 0) t (cutoff)
+    FROM queen.queues task_queue
+    CROSS JOIN LATERAL (SELECT clock_timestamp() - make_interval(secs => task_queue.completed_retention_seconds)
+        OFFSET 0) retention (cutoff)
     CROSS JOIN LATERAL (
-        SELECT c.partition_id, c.consumer_group, h.name AS partition, f.at, queen._id_at(h.id, h.log_start, f.at) AS id, s.created_at,
-            s.frames, queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, f.at) AS later
+        SELECT task_cursor.partition_id, task_cursor.consumer_group, head.name AS partition, unfinished.at,
+            queen._id_at(head.id, head.log_start, unfinished.at) AS id, segment.created_at,
+            segment.frames, queen._owed(head.id, head.log_start, head.head_offset, head.removed_frames, unfinished.at) AS later
         FROM (
-            SELECT * FROM queen.partition_head x WHERE x.queue_id = q.id AND x.oldest_live_at < t.cutoff ORDER BY x.oldest_live_at LIMIT 20
-        ) h
+            SELECT * FROM queen.partition_head x WHERE x.queue_id = task_queue.id AND x.oldest_live_at < retention.cutoff
+            ORDER BY x.oldest_live_at LIMIT 20
+        ) head
         CROSS JOIN LATERAL (SELECT * FROM queen.log_consumers x
-            WHERE x.partition_id = h.id AND queen._is_task_group(q.id, x.consumer_group) OFFSET 0) c
+            WHERE x.partition_id = head.id AND queen._is_task_group(task_queue.id, x.consumer_group) OFFSET 0) task_cursor
         CROSS JOIN LATERAL (
-            SELECT coalesce(queen._first_open(h.id, c.consumer_group, c.next_due),
-                CASE WHEN c.attempt_offset IS NOT NULL THEN greatest(c.attempt_offset, c.committed + 1) END) OFFSET 0) f (at)
-        CROSS JOIN LATERAL queen._segment_at(h.id, f.at) s
-        WHERE s.created_at < t.cutoff AND queen._id_at(h.id, h.log_start, f.at) IS NOT NULL
-        ORDER BY s.created_at LIMIT 1
-    ) j
-    WHERE q.deleted_at IS NULL AND (p_tenant_id IS NULL OR q.tenant_id = p_tenant_id) AND q.kind = 'task'
-      AND queen._deletes_completed(q)
+            SELECT coalesce(queen._first_open(head.id, task_cursor.consumer_group, task_cursor.next_due),
+                CASE WHEN task_cursor.attempt_offset IS NOT NULL
+                    THEN greatest(task_cursor.attempt_offset, task_cursor.committed + 1) END) OFFSET 0) unfinished (at)
+        CROSS JOIN LATERAL queen._segment_at(head.id, unfinished.at) segment
+        WHERE segment.created_at < retention.cutoff AND queen._id_at(head.id, head.log_start, unfinished.at) IS NOT NULL
+        ORDER BY segment.created_at LIMIT 1
+    ) job
+    WHERE task_queue.deleted_at IS NULL AND (p_tenant_id IS NULL OR task_queue.tenant_id = p_tenant_id) AND task_queue.kind = 'task'
+      AND queen._deletes_completed(task_queue)
 $$;

@@ -18,52 +18,59 @@ SET work_mem = '32MB' AS $$
             WHERE q.deleted_at IS NULL AND (p_tenant_id IS NULL OR q.tenant_id = p_tenant_id) AND queen._deletes_completed(q))) t (id)
     )
     SELECT
-        'stuck group', 'warning', format('group %s on %s', g.consumer_group, queen._queue_label(g.queue)),
+        'stuck group', 'warning', format('group %s on %s', inactive.consumer_group, queen._queue_label(inactive.queue)),
         format('inactive since %s; it keeps %s of %s from being deleted as consumed. Restart or delete the group',
-            queen._utc(g.active_at), g.about || queen._pluralize(g.behind, 'message'), queen._pluralize(g.partitions, 'partition')),
-        format('SELECT queen.delete_consumer_group_v1(%L, %L%s);', g.consumer_group, (g.queue).name, queen._tenant_argument(g.queue))
+            queen._utc(inactive.active_at), inactive.about || queen._pluralize(inactive.behind, 'message'),
+            queen._pluralize(inactive.partitions, 'partition')),
+        format('SELECT queen.delete_consumer_group_v1(%L, %L%s);', inactive.consumer_group, (inactive.queue).name,
+            queen._tenant_argument(inactive.queue))
     FROM (
         SELECT
-            q.id, q AS queue, p.consumer_group, q.group_idle_seconds,
+            live.id, live AS queue, positions.consumer_group, live.group_idle_seconds,
             count(*) AS partitions,
-            sum(u.pending) AS behind,
-            coalesce(min(a.last_active_at), max(greatest(c.created_at, c.lease_acquired_at))) AS active_at,
-            greatest(max(c.lease_expires_at), min(a.leased_until)) AS leased_until, '' AS about
-        FROM queen.queues q
-        JOIN queen.partition_head h ON h.queue_id = q.id
-        CROSS JOIN LATERAL queen._read_positions(h.id, q.id) p
-        CROSS JOIN LATERAL queen._unread(h.id, h.log_start, h.head_offset, h.removed_frames, p.committed, p.open) u
-        LEFT JOIN queen.log_consumers c ON c.partition_id = h.id AND c.consumer_group = p.consumer_group
+            sum(unread.pending) AS behind,
+            coalesce(min(activity.last_active_at), max(greatest(cursors.created_at, cursors.lease_acquired_at))) AS active_at,
+            greatest(max(cursors.lease_expires_at), min(activity.leased_until)) AS leased_until, '' AS about
+        FROM queen.queues live
+        JOIN queen.partition_head head ON head.queue_id = live.id
+        CROSS JOIN LATERAL queen._read_positions(head.id, live.id) positions
+        CROSS JOIN LATERAL queen._unread(head.id, head.log_start, head.head_offset, head.removed_frames,
+            positions.committed, positions.open) unread
+        LEFT JOIN queen.log_consumers cursors
+            ON cursors.partition_id = head.id AND cursors.consumer_group = positions.consumer_group
         LEFT JOIN (
             SELECT x.queue_id, x.consumer_group, max(x.last_active_at) AS last_active_at,
                 max(x.leased_until) AS leased_until
             FROM queen.group_activity x
             GROUP BY x.queue_id, x.consumer_group
-        ) a ON a.queue_id = q.id AND a.consumer_group = p.consumer_group
-        WHERE q.deleted_at IS NULL AND (p_tenant_id IS NULL OR q.tenant_id = p_tenant_id)
-          AND queen._deletes_completed(q) AND q.id NOT IN (SELECT l.id FROM large l)
-          AND h.oldest_live_at < clock_timestamp() - q.completed_retention_seconds * interval '1 s'
-          AND u.pending > 0
-          AND CASE WHEN a.last_active_at >= clock_timestamp() - p_stuck THEN false ELSE
-              (SELECT o.at FROM queen._oldest_pending_at(h.id, h.log_start, u.done + 1) o)
-              < clock_timestamp() - q.completed_retention_seconds * interval '1 s' END
-        GROUP BY q.id, q.name, p.consumer_group
+        ) activity ON activity.queue_id = live.id AND activity.consumer_group = positions.consumer_group
+        WHERE live.deleted_at IS NULL AND (p_tenant_id IS NULL OR live.tenant_id = p_tenant_id)
+          AND queen._deletes_completed(live) AND live.id NOT IN (SELECT l.id FROM large l)
+          AND head.oldest_live_at < clock_timestamp() - live.completed_retention_seconds * interval '1 s'
+          AND unread.pending > 0
+          AND CASE WHEN activity.last_active_at >= clock_timestamp() - p_stuck THEN false ELSE
+              (SELECT o.at FROM queen._oldest_pending_at(head.id, head.log_start, unread.done + 1) o)
+              < clock_timestamp() - live.completed_retention_seconds * interval '1 s' END
+        GROUP BY live.id, live.name, positions.consumer_group
         UNION ALL
-        SELECT q.id, q, s.consumer_group, q.group_idle_seconds, s.lagging_partitions, s.lag, a.last_active_at, a.leased_until, 'about '
-        FROM large l
-        JOIN queen.queues q ON q.id = l.id
-        CROSS JOIN LATERAL queen._stored_groups(l.id) s
+        SELECT live.id, live, stats.consumer_group, live.group_idle_seconds, stats.lagging_partitions, stats.lag,
+            activity.last_active_at, activity.leased_until, 'about '
+        FROM large
+        JOIN queen.queues live ON live.id = large.id
+        CROSS JOIN LATERAL queen._stored_groups(large.id) stats
         CROSS JOIN LATERAL (
             SELECT max(x.last_active_at) AS last_active_at, max(x.leased_until) AS leased_until
-            FROM queen.group_activity x WHERE x.queue_id = l.id AND x.consumer_group = s.consumer_group
-        ) a
-        WHERE s.oldest_pending_at < clock_timestamp() - q.completed_retention_seconds * interval '1 s'
-    ) g
-    WHERE g.active_at < clock_timestamp() - p_stuck AND coalesce(g.leased_until < clock_timestamp(), true)
-      AND queen._restriction(g.id, g.consumer_group) IS NULL AND NOT queen._is_task_group(g.id, g.consumer_group)
+            FROM queen.group_activity x WHERE x.queue_id = large.id AND x.consumer_group = stats.consumer_group
+        ) activity
+        WHERE stats.oldest_pending_at < clock_timestamp() - live.completed_retention_seconds * interval '1 s'
+    ) inactive
+    WHERE inactive.active_at < clock_timestamp() - p_stuck AND coalesce(inactive.leased_until < clock_timestamp(), true)
+      AND queen._restriction(inactive.id, inactive.consumer_group) IS NULL
+      AND NOT queen._is_task_group(inactive.id, inactive.consumer_group)
       -- A group that has been idle for longer than groupIdleSeconds no longer delays retention.
-      AND NOT (g.group_idle_seconds > 0
-          AND queen._is_idle(g.id, g.consumer_group, clock_timestamp() - g.group_idle_seconds * interval '1 s', p_no_lock => true))
+      AND NOT (inactive.group_idle_seconds > 0
+          AND queen._is_idle(inactive.id, inactive.consumer_group,
+              clock_timestamp() - inactive.group_idle_seconds * interval '1 s', p_no_lock => true))
 $$;
 
 -- Reports retention that is configured but disabled, overdue, or blocked by a timestamp in the future. It reads only the

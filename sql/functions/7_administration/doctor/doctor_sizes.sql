@@ -54,26 +54,26 @@ CREATE OR REPLACE FUNCTION queen._doctor_emptied(
 ) RETURNS SETOF queen.doctor_row
 LANGUAGE sql VOLATILE AS $$
     SELECT
-        'compaction', 'note', queen._queue_label(q),
+        'compaction', 'note', queen._queue_label(queue),
         format('%s of %s segments are empty after compaction; they use space and slow reads until they are merged, '
             'by the first compaction after their deduplication window. %s',
-            sum(e.emptied), sum(e.segments), CASE WHEN r.has_period
+            sum(counts.emptied), sum(counts.segments), CASE WHEN retention.has_period
                 THEN 'The statement applies the retention period, which also deletes the newest message of a key'
                 ELSE 'To have that sooner, lower dedupWindowSeconds' END),
-        CASE WHEN r.has_period THEN queen._configure_statement(q, '{"cleanupPolicy": "compact,delete"}') END
-    FROM queen.queues q
+        CASE WHEN retention.has_period THEN queen._configure_statement(queue, '{"cleanupPolicy": "compact,delete"}') END
+    FROM queen.queues queue
     -- An empty segment counts toward no size limit, so only an age rule deletes it.
     CROSS JOIN LATERAL (
-        SELECT q.retention_enabled AND greatest(q.retention_seconds, q.completed_retention_seconds) > 0 AS has_period
-    ) r
-    JOIN queen.log_partitions p ON p.queue_id = q.id
+        SELECT queue.retention_enabled AND greatest(queue.retention_seconds, queue.completed_retention_seconds) > 0 AS has_period
+    ) retention
+    JOIN queen.log_partitions part ON part.queue_id = queue.id
     CROSS JOIN LATERAL (
         SELECT count(*) AS segments, count(*) FILTER (WHERE s.frames = 0) AS emptied
         FROM queen.log_segments s
-        WHERE s.partition_id = p.id AND s.base_offset >= p.log_start
-    ) e
-    WHERE q.deleted_at IS NULL AND (p_tenant_id IS NULL OR q.tenant_id = p_tenant_id)
-      AND p.removed_frames > 0 AND (q.cleanup_policy = 'compact' OR NOT r.has_period)
-    GROUP BY q.id, r.has_period
-    HAVING sum(e.emptied) > greatest(p_rows, sum(e.segments) / 2)
+        WHERE s.partition_id = part.id AND s.base_offset >= part.log_start
+    ) counts
+    WHERE queue.deleted_at IS NULL AND (p_tenant_id IS NULL OR queue.tenant_id = p_tenant_id)
+      AND part.removed_frames > 0 AND (queue.cleanup_policy = 'compact' OR NOT retention.has_period)
+    GROUP BY queue.id, retention.has_period
+    HAVING sum(counts.emptied) > greatest(p_rows, sum(counts.segments) / 2)
 $$;

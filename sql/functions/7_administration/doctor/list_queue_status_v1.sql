@@ -17,21 +17,22 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
           AND (p_queue IS NULL OR q.name = p_queue COLLATE "C")
     )
     SELECT
-        q.name, coalesce(q.namespace, ''), coalesce(q.task, ''),
-        s.partitions, s.total + arrived.messages, s.pending + arrived.messages, s.processing, s.pending + arrived.messages - s.processing,
-        s.completed, s.dead, least(s.oldest_pending_at, arrived.oldest), queen._age_seconds(least(s.oldest_pending_at, arrived.oldest)),
-        greatest(s.newest_message_at, arrived.newest), s.size_bytes + arrived.bytes,
-        coalesce(c.retained_bytes, 0), coalesce(c.ingested_per_second, 0), coalesce(c.processed_per_second, 0),
-        c.last_computed_at, q.created_at, q.id, h.consumer_group, coalesce(h.messages, 0)
-    FROM chosen q
+        chosen.name, coalesce(chosen.namespace, ''), coalesce(chosen.task, ''),
+        counts.partitions, counts.total + arrived.messages, counts.pending + arrived.messages, counts.processing,
+        counts.pending + arrived.messages - counts.processing, counts.completed, counts.dead,
+        least(counts.oldest_pending_at, arrived.oldest), queen._age_seconds(least(counts.oldest_pending_at, arrived.oldest)),
+        greatest(counts.newest_message_at, arrived.newest), counts.size_bytes + arrived.bytes,
+        coalesce(stats.retained_bytes, 0), coalesce(stats.ingested_per_second, 0), coalesce(stats.processed_per_second, 0),
+        stats.last_computed_at, chosen.created_at, chosen.id, holder.consumer_group, coalesce(holder.messages, 0)
+    FROM chosen
     JOIN (
         SELECT u.* FROM queen._current_counts(ARRAY(SELECT x.id FROM chosen x), statement_timestamp()) n
         CROSS JOIN LATERAL unnest(n.queues) u
-    ) s ON s.queue_id = q.id
-    CROSS JOIN LATERAL queen._count_arrivals(q.id) arrived
-    LEFT JOIN queen.stats c ON c.stat_type = 'queue' AND c.stat_key = q.id::text COLLATE "C"
-    LEFT JOIN queen._held_by(ARRAY(SELECT x.queue FROM chosen x), p_current => true) h ON h.queue_id = q.id
-    ORDER BY q.name
+    ) counts ON counts.queue_id = chosen.id
+    CROSS JOIN LATERAL queen._count_arrivals(chosen.id) arrived
+    LEFT JOIN queen.stats ON stats.stat_type = 'queue' AND stats.stat_key = chosen.id::text COLLATE "C"
+    LEFT JOIN queen._held_by(ARRAY(SELECT x.queue FROM chosen x), p_current => true) holder ON holder.queue_id = chosen.id
+    ORDER BY chosen.name
 $$;
 COMMENT ON FUNCTION queen.list_queue_status_v1(text, uuid) IS
 'Returns the current counts of each queue, as in queue_status. p_queue selects one queue.';

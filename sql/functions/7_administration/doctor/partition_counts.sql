@@ -10,20 +10,22 @@ CREATE OR REPLACE FUNCTION queen._partition_counts(
 ) RETURNS SETOF queen.partition_status_row
 LANGUAGE sql VOLATILE AS $$
     SELECT
-        q.name, b.name, b.log_start, b.head_offset,
-        b.total, b.pending, b.processing, b.pending - b.processing, greatest(b.total - b.pending - d.dead, 0), d.dead,
-        o.oldest_at,
-        queen._age_seconds(o.oldest_at),
-        CASE WHEN b.head_offset >= b.log_start THEN b.head_stamp END,
-        (SELECT s.bytes FROM queen._partition_size(h.id, h.log_start, h.head_cum, h.removed_bytes) s),
-        queen._last_write(h.last_write_at, h.head_stamp), h.settled, h.created_at, q.id, h.id
-    FROM queen.queues q
-    CROSS JOIN LATERAL queen._backlog(q.id, p_group => NULL) b
-    CROSS JOIN LATERAL (SELECT x.* FROM queen.partition_head x WHERE x.id = b.partition_id OFFSET 0) h
-    CROSS JOIN LATERAL (SELECT count(*) AS dead FROM queen.log_dlq l WHERE l.partition_id = h.id) d
+        queue.name, backlog.name, backlog.log_start, backlog.head_offset,
+        backlog.total, backlog.pending, backlog.processing, backlog.pending - backlog.processing,
+        greatest(backlog.total - backlog.pending - letters.dead, 0), letters.dead,
+        waiting.oldest_at,
+        queen._age_seconds(waiting.oldest_at),
+        CASE WHEN backlog.head_offset >= backlog.log_start THEN backlog.head_stamp END,
+        (SELECT s.bytes FROM queen._partition_size(head.id, head.log_start, head.head_cum, head.removed_bytes) s),
+        queen._last_write(head.last_write_at, head.head_stamp), head.settled, head.created_at, queue.id, head.id
+    FROM queen.queues queue
+    CROSS JOIN LATERAL queen._backlog(queue.id, p_group => NULL) backlog
+    CROSS JOIN LATERAL (SELECT x.* FROM queen.partition_head x WHERE x.id = backlog.partition_id OFFSET 0) head
+    CROSS JOIN LATERAL (SELECT count(*) AS dead FROM queen.log_dlq l WHERE l.partition_id = head.id) letters
     CROSS JOIN LATERAL (
-        SELECT (SELECT x.at FROM queen._oldest_pending_at(h.id, h.log_start, b.next_offset) x WHERE b.pending > 0)
+        SELECT (SELECT x.at FROM queen._oldest_pending_at(head.id, head.log_start, backlog.next_offset) x
+            WHERE backlog.pending > 0)
         OFFSET 0
-    ) o (oldest_at)
-    WHERE q.tenant_id = p_tenant_id AND q.deleted_at IS NULL AND (p_queue IS NULL OR q.name = p_queue COLLATE "C")
+    ) waiting (oldest_at)
+    WHERE queue.tenant_id = p_tenant_id AND queue.deleted_at IS NULL AND (p_queue IS NULL OR queue.name = p_queue COLLATE "C")
 $$;

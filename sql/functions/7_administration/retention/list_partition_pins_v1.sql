@@ -23,28 +23,31 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
         WHERE q.tenant_id = (SELECT queen._tenant(p_tenant_id)) AND q.deleted_at IS NULL
           AND (p_queue IS NULL OR q.name = p_queue COLLATE "C")
     )
-    SELECT q.name, h.name, c.consumer_group, d.done + 1, d.pending,
-        (SELECT o.at FROM queen._oldest_pending_at(h.id, h.log_start, d.done + 1) o), a.last_active_at,
-        CASE WHEN c.worker_id IS NOT NULL AND c.lease_expires_at > clock_timestamp() THEN c.lease_expires_at
-            ELSE (queen._open_cursor(h.id, c.consumer_group, c.next_due, (c.open).lease_offset)).lease_expires_at END,
-        q.completes, h.id, q.id
-    FROM queue q
-    JOIN queen.partition_head h ON h.queue_id = q.id
+    SELECT queue.name, head.name, reader.consumer_group, unread.done + 1, unread.pending,
+        (SELECT o.at FROM queen._oldest_pending_at(head.id, head.log_start, unread.done + 1) o), activity.last_active_at,
+        CASE WHEN reader.worker_id IS NOT NULL AND reader.lease_expires_at > clock_timestamp() THEN reader.lease_expires_at
+            ELSE (queen._open_cursor(head.id, reader.consumer_group, reader.next_due,
+                (reader.open).lease_offset)).lease_expires_at END,
+        queue.completes, head.id, queue.id
+    FROM queue
+    JOIN queen.partition_head head ON head.queue_id = queue.id
     CROSS JOIN LATERAL (
         SELECT l.*, coalesce(
-            min(l.finished_to) FILTER (WHERE l.consumer_group <> ALL (q.idle)) OVER (),
+            min(l.finished_to) FILTER (WHERE l.consumer_group <> ALL (queue.idle)) OVER (),
             min(l.finished_to) OVER ()) AS slowest,
-            bool_and(l.consumer_group = ANY (q.idle)) OVER () AS all_idle
-        FROM queen._read_positions(h.id, q.id) l
-    ) c
-    CROSS JOIN LATERAL queen._unread(h.id, h.log_start, h.head_offset, h.removed_frames, c.committed, c.open) d
+            bool_and(l.consumer_group = ANY (queue.idle)) OVER () AS all_idle
+        FROM queen._read_positions(head.id, queue.id) l
+    ) reader
+    CROSS JOIN LATERAL queen._unread(head.id, head.log_start, head.head_offset, head.removed_frames, reader.committed,
+        reader.open) unread
     LEFT JOIN LATERAL (
         SELECT max(x.last_active_at) AS last_active_at FROM queen.group_activity x
-        WHERE x.queue_id = q.id AND x.consumer_group = c.consumer_group COLLATE "C"
-    ) a ON true
-    WHERE d.done = greatest(c.slowest, h.log_start - 1) AND (c.all_idle OR c.consumer_group <> ALL (q.idle))
-      AND h.head_offset > d.done
-    ORDER BY q.name, h.name COLLATE "C", c.consumer_group COLLATE "C"
+        WHERE x.queue_id = queue.id AND x.consumer_group = reader.consumer_group COLLATE "C"
+    ) activity ON true
+    WHERE unread.done = greatest(reader.slowest, head.log_start - 1)
+      AND (reader.all_idle OR reader.consumer_group <> ALL (queue.idle))
+      AND head.head_offset > unread.done
+    ORDER BY queue.name, head.name COLLATE "C", reader.consumer_group COLLATE "C"
 $$;
 COMMENT ON FUNCTION queen.list_partition_pins_v1(text, uuid) IS
 'Returns the rows of partition_pins, optionally for one queue. They show which group prevents a partition''s messages '

@@ -22,40 +22,40 @@ BEGIN
         PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'p_queue_ids');
     END IF;
     RETURN QUERY
-    SELECT q.tenant_id, q.id, q.name,
-        CASE WHEN w.deletes AND q.retention_seconds > 0
-             THEN least(v_now - make_interval(secs => q.retention_seconds), h.hold_before) END,
-        CASE WHEN w.deletes AND q.completed_retention_seconds > 0
-                  AND (SELECT true FROM queen._returning_groups(q.id, v_now) LIMIT 1) IS NULL
-             THEN least(v_now - make_interval(secs => q.completed_retention_seconds), h.hold_before) END,
-        CASE WHEN q.max_wait_time_seconds > 0
-             THEN least(v_now - make_interval(secs => q.max_wait_time_seconds), h.archive_before) END,
-        v_now - make_interval(secs => greatest(q.dedup_window_seconds, q.completed_retention_seconds, 900)),
-        CASE WHEN w.deletes AND q.retention_bytes > 0 THEN q.retention_bytes END,
-        CASE WHEN w.deletes AND q.retention_messages > 0 THEN q.retention_messages END,
-        i.idle_before,
-        CASE WHEN i.idle_before IS NOT NULL AND w.deletes AND q.completed_retention_seconds > 0
-             THEN queen._idle_groups(q.id, i.idle_before, v_now) END,
-        h.hold_before,
-        CASE WHEN h.hold_before IS NULL THEN '' WHEN h.hold_before = h.pointer_before THEN 'pointer' ELSE 'cap' END,
-        v_now, h.archive_before
+    SELECT live.tenant_id, live.id, live.name,
+        CASE WHEN policy.deletes AND live.retention_seconds > 0
+             THEN least(v_now - make_interval(secs => live.retention_seconds), sink.hold_before) END,
+        CASE WHEN policy.deletes AND live.completed_retention_seconds > 0
+                  AND (SELECT true FROM queen._returning_groups(live.id, v_now) LIMIT 1) IS NULL
+             THEN least(v_now - make_interval(secs => live.completed_retention_seconds), sink.hold_before) END,
+        CASE WHEN live.max_wait_time_seconds > 0
+             THEN least(v_now - make_interval(secs => live.max_wait_time_seconds), sink.archive_before) END,
+        v_now - make_interval(secs => greatest(live.dedup_window_seconds, live.completed_retention_seconds, 900)),
+        CASE WHEN policy.deletes AND live.retention_bytes > 0 THEN live.retention_bytes END,
+        CASE WHEN policy.deletes AND live.retention_messages > 0 THEN live.retention_messages END,
+        idle.idle_before,
+        CASE WHEN idle.idle_before IS NOT NULL AND policy.deletes AND live.completed_retention_seconds > 0
+             THEN queen._idle_groups(live.id, idle.idle_before, v_now) END,
+        sink.hold_before,
+        CASE WHEN sink.hold_before IS NULL THEN '' WHEN sink.hold_before = sink.pointer_before THEN 'pointer' ELSE 'cap' END,
+        v_now, sink.archive_before
     FROM (
         -- With two branches, even a generic plan reads only the given queues.
         SELECT * FROM queen.queues x WHERE p_queue_ids IS NULL
         UNION ALL
         (SELECT * FROM queen.queues x WHERE x.id = ANY (p_queue_ids) OFFSET 0)
-    ) q
+    ) live
     CROSS JOIN LATERAL (
-        SELECT q.retention_enabled AND q.cleanup_policy LIKE '%delete%' AS deletes
-    ) w
-    LEFT JOIN LATERAL queen._sink_hold(q::queen.queues, v_now) h ON true
+        SELECT live.retention_enabled AND live.cleanup_policy LIKE '%delete%' AS deletes
+    ) policy
+    LEFT JOIN LATERAL queen._sink_hold(live::queen.queues, v_now) sink ON true
     CROSS JOIN LATERAL (
-        SELECT CASE WHEN q.group_idle_seconds > 0 THEN v_now
-            - make_interval(secs => q.group_idle_seconds) END AS idle_before
-    ) i
-    WHERE (q.tenant_id = (SELECT queen._current_tenant())
+        SELECT CASE WHEN live.group_idle_seconds > 0 THEN v_now
+            - make_interval(secs => live.group_idle_seconds) END AS idle_before
+    ) idle
+    WHERE (live.tenant_id = (SELECT queen._current_tenant())
            OR (SELECT queen._sees_all_tenants() OR queen._current_tenant() = '00000000-0000-0000-0000-000000000001'))
-      AND q.deleted_at IS NULL;
+      AND live.deleted_at IS NULL;
 END $$;
 COMMENT ON FUNCTION queen.log_retention_cutoffs_v1(uuid[], timestamptz) IS
 'Returns the current retention cutoffs, size limits and idle groups of each queue. p_queue_ids restricts the result. '

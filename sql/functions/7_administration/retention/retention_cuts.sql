@@ -32,55 +32,63 @@ BEGIN
             FROM unnest(p_partition_ids) u (id));
     END IF;
     RETURN QUERY
-    SELECT h.id, ROW(c.rule, c.first_offset, c.boundary, c.segments, c.frames, c.bytes, c.unread,
-        r.is_clipped OR c.boundary <= h.head_offset AND p_max_rows <= c.segments + CASE WHEN c.first_offset > h.log_start THEN (
+    SELECT head.id, ROW(counted.rule, counted.first_offset, counted.boundary, counted.segments, counted.frames,
+        counted.bytes, counted.unread,
+        cuts.is_clipped OR counted.boundary <= head.head_offset
+            AND p_max_rows <= counted.segments + CASE WHEN counted.first_offset > head.log_start THEN (
             SELECT count(*) FROM queen.log_segments s
-            WHERE s.partition_id = h.id AND s.base_offset >= h.log_start AND s.base_offset < c.first_offset)
+            WHERE s.partition_id = head.id AND s.base_offset >= head.log_start AND s.base_offset < counted.first_offset)
             ELSE 0 END)::queen.retention_cut_row
-    FROM unnest(p_partition_ids, v_consumed) u (id, consumed)
-    CROSS JOIN LATERAL (SELECT * FROM queen.partition_head x WHERE x.id = u.id OFFSET 0) h
+    FROM unnest(p_partition_ids, v_consumed) part (id, consumed)
+    CROSS JOIN LATERAL (SELECT * FROM queen.partition_head x WHERE x.id = part.id OFFSET 0) head
     CROSS JOIN LATERAL (
         SELECT s.created_at, s.end_offset,
-            CASE WHEN v_of_task AND p_max_jobs > 0 THEN greatest(h.log_start + p_max_jobs, s.end_offset + 1) END AS job_limit
-        FROM queen.log_segments s WHERE s.partition_id = h.id AND s.base_offset >= h.log_start
+            CASE WHEN v_of_task AND p_max_jobs > 0 THEN greatest(head.log_start + p_max_jobs, s.end_offset + 1) END AS job_limit
+        FROM queen.log_segments s WHERE s.partition_id = head.id AND s.base_offset >= head.log_start
         ORDER BY s.base_offset LIMIT 1
-    ) f
+    ) first_segment
     -- Unless the first segment is fully consumed, completedRetentionSeconds deletes nothing.
     CROSS JOIN LATERAL (
-        SELECT CASE WHEN f.created_at < r_rules.completed_before AND u.consumed >= f.end_offset THEN least(u.consumed + 1, f.job_limit,
-            (SELECT a.boundary FROM queen._boundary_by_age(h.id, h.log_start, h.head_offset, r_rules.completed_before, p_max_rows) a)) END
+        SELECT CASE WHEN first_segment.created_at < r_rules.completed_before
+            AND part.consumed >= first_segment.end_offset THEN least(part.consumed + 1, first_segment.job_limit,
+            (SELECT a.boundary FROM queen._boundary_by_age(head.id, head.log_start, head.head_offset,
+                r_rules.completed_before, p_max_rows) a)) END
         OFFSET 0
     ) old (boundary)
     CROSS JOIN LATERAL (
         SELECT least(old.boundary, CASE WHEN v_of_task AND old.boundary IS NOT NULL THEN (
-            SELECT e.at FROM queen._first_recently_ended(h.id, h.log_start, old.boundary - 1, r_rules.completed_before) e) END)
+            SELECT e.at FROM queen._first_recently_ended(head.id, head.log_start, old.boundary - 1,
+                r_rules.completed_before) e) END)
         OFFSET 0
     ) ended (boundary)
     CROSS JOIN LATERAL (
-        SELECT CASE WHEN f.created_at < r_rules.age_before
-                THEN (SELECT a.boundary FROM queen._boundary_by_age(h.id, h.log_start, h.head_offset, r_rules.age_before, p_max_rows) a)
-                ELSE h.log_start END AS by_age,
-            CASE WHEN ended.boundary <= h.head_offset THEN (SELECT a.boundary FROM queen._boundary_at(h.id, h.log_start, ended.boundary) a)
+        SELECT CASE WHEN first_segment.created_at < r_rules.age_before
+                THEN (SELECT a.boundary
+                    FROM queen._boundary_by_age(head.id, head.log_start, head.head_offset, r_rules.age_before, p_max_rows) a)
+                ELSE head.log_start END AS by_age,
+            CASE WHEN ended.boundary <= head.head_offset
+                THEN (SELECT a.boundary FROM queen._boundary_at(head.id, head.log_start, ended.boundary) a)
                 ELSE ended.boundary END AS by_completion
         OFFSET 0
-    ) b
+    ) reach
     LEFT JOIN LATERAL (
         SELECT z.rule, least(z.boundary, CASE WHEN r_rules.archive_before IS NOT NULL THEN (
-            SELECT a.boundary FROM queen._boundary_by_age(h.id, h.log_start, h.head_offset, r_rules.archive_before,
+            SELECT a.boundary FROM queen._boundary_by_age(head.id, head.log_start, head.head_offset, r_rules.archive_before,
                 p_max_rows) a) END) AS boundary
-        FROM queen._size_boundary(h.id, h.log_start, h.head_offset - h.log_start + 1 - h.removed_frames,
-            h.head_cum - h.removed_bytes, r_rules.max_bytes, r_rules.max_messages, p_max_rows) z
+        FROM queen._size_boundary(head.id, head.log_start, head.head_offset - head.log_start + 1 - head.removed_frames,
+            head.head_cum - head.removed_bytes, r_rules.max_bytes, r_rules.max_messages, p_max_rows) z
         WHERE v_limited
         OFFSET 0
     ) by_size ON true
     CROSS JOIN LATERAL (VALUES
-        (CASE WHEN b.by_completion > b.by_age THEN 'completed_retention' ELSE p_age_rule END, h.log_start,
-            greatest(b.by_age, b.by_completion),
-            (ended.boundary = f.job_limit AND f.job_limit <= least(u.consumed, h.head_offset)) IS TRUE),
-        (by_size.rule, greatest(b.by_age, b.by_completion), by_size.boundary, false)
-    ) r (rule, first_offset, boundary, is_clipped)
-    CROSS JOIN LATERAL queen._count_cut(h.id, r_rules.queue_id, r.rule, r.first_offset, r.boundary) c
-    WHERE r.boundary > r.first_offset;
+        (CASE WHEN reach.by_completion > reach.by_age THEN 'completed_retention' ELSE p_age_rule END, head.log_start,
+            greatest(reach.by_age, reach.by_completion),
+            (ended.boundary = first_segment.job_limit
+                AND first_segment.job_limit <= least(part.consumed, head.head_offset)) IS TRUE),
+        (by_size.rule, greatest(reach.by_age, reach.by_completion), by_size.boundary, false)
+    ) cuts (rule, first_offset, boundary, is_clipped)
+    CROSS JOIN LATERAL queen._count_cut(head.id, r_rules.queue_id, cuts.rule, cuts.first_offset, cuts.boundary) counted
+    WHERE cuts.boundary > cuts.first_offset;
 END $$;
 
 -- Returns the rules under which _retention_cuts enforces maxWaitTimeSeconds, and nothing else.

@@ -127,25 +127,26 @@ CREATE OR REPLACE FUNCTION queen._consumed_scans(
     return_to timestamptz
 )
 LANGUAGE sql STABLE AS $$
-    SELECT r.queue_id, r.idle_groups, r.idle_before, g.settings, f.scan_from, r.completed_before,
-        CASE WHEN n.restart THEN p_horizon ELSE s.started_at END, s.started_at, s.return_to
-    FROM unnest(r_rules) r
+    SELECT rules.queue_id, rules.idle_groups, rules.idle_before, activity.settings, resume.scan_from, rules.completed_before,
+        CASE WHEN pass.restart THEN p_horizon ELSE scan.started_at END, scan.started_at, scan.return_to
+    FROM unnest(r_rules) rules
     CROSS JOIN LATERAL (
         SELECT max(least(a.last_active_at, a.worked_at)) AS active_at,
-            concat(bit_xor(DISTINCT hashtextextended(a.consumer_group, 0)), r.idle_groups) AS settings
+            concat(bit_xor(DISTINCT hashtextextended(a.consumer_group, 0)), rules.idle_groups) AS settings
         FROM queen.group_activity a
-        WHERE a.queue_id = r.queue_id
-    ) g
-    CROSS JOIN LATERAL (SELECT * FROM queen._maintenance_position('retention_completed', r.queue_id, g.settings) OFFSET 0) s
+        WHERE a.queue_id = rules.queue_id
+    ) activity
+    CROSS JOIN LATERAL (SELECT *
+        FROM queen._maintenance_position('retention_completed', rules.queue_id, activity.settings) OFFSET 0) scan
     CROSS JOIN LATERAL (
         -- A round from the future means that the clock has stepped back.
-        SELECT s.started_at IS NULL
-            OR s.return_to IS NULL AND (g.active_at >= s.started_at OR s.started_at > p_horizon) AS restart
-    ) n
-    CROSS JOIN LATERAL (SELECT CASE WHEN n.restart THEN '-infinity' ELSE s.scanned_to END AS scan_from) f
-    WHERE r.completed_before IS NOT NULL AND (s.return_to IS NOT NULL OR (
+        SELECT scan.started_at IS NULL
+            OR scan.return_to IS NULL AND (activity.active_at >= scan.started_at OR scan.started_at > p_horizon) AS restart
+    ) pass
+    CROSS JOIN LATERAL (SELECT CASE WHEN pass.restart THEN '-infinity' ELSE scan.scanned_to END AS scan_from) resume
+    WHERE rules.completed_before IS NOT NULL AND (scan.return_to IS NOT NULL OR (
         SELECT true FROM queen.log_partitions p
-        WHERE p.queue_id = r.queue_id AND p.oldest_live_at >= f.scan_from AND p.oldest_live_at < r.completed_before
+        WHERE p.queue_id = rules.queue_id AND p.oldest_live_at >= resume.scan_from AND p.oldest_live_at < rules.completed_before
         ORDER BY p.oldest_live_at
         LIMIT 1))
 $$;

@@ -68,18 +68,19 @@ BEGIN
     ON CONFLICT DO NOTHING;
     v_postponed_to := clock_timestamp() - least(cardinality(v_queues) - 20, 2400) * interval '100 ms';
     RETURN ARRAY(
-        SELECT a.queue
-        FROM queen.sink_queues a
-        JOIN queen.maintenance_leases l ON l.task = queen._sink_lease_name(a.sink, a.queue)
-        LEFT JOIN queen.queues q ON q.tenant_id = queen._sink_tenant() AND q.name = a.queue AND q.deleted_at IS NULL
-        LEFT JOIN (SELECT DISTINCT x.queue FROM queen.sink_losses x WHERE x.sink = p_sink) s ON s.queue = a.queue
-        WHERE a.sink = p_sink AND (p_queues IS NULL OR a.queue = ANY (p_queues))
-          AND queen._sink_claimable(l, p_holder)
-          AND (a.has_intent OR s.queue IS NOT NULL OR q.id IS NOT NULL AND (
-              l.next_due_at <= v_postponed_to OR a.failure IS NOT NULL
+        SELECT archive.queue
+        FROM queen.sink_queues archive
+        JOIN queen.maintenance_leases lease ON lease.task = queen._sink_lease_name(archive.sink, archive.queue)
+        LEFT JOIN queen.queues live ON live.tenant_id = queen._sink_tenant() AND live.name = archive.queue
+            AND live.deleted_at IS NULL
+        LEFT JOIN (SELECT DISTINCT x.queue FROM queen.sink_losses x WHERE x.sink = p_sink) losses ON losses.queue = archive.queue
+        WHERE archive.sink = p_sink AND (p_queues IS NULL OR archive.queue = ANY (p_queues))
+          AND queen._sink_claimable(lease, p_holder)
+          AND (archive.has_intent OR losses.queue IS NOT NULL OR live.id IS NOT NULL AND (
+              lease.next_due_at <= v_postponed_to OR archive.failure IS NOT NULL
               -- last_write_at is truncated to the second and can lag the newest write by another.
-              OR (SELECT w.written FROM queen._written_since(q.id, a.archived_until - interval '2 seconds') w)))
-        ORDER BY l.next_due_at);
+              OR (SELECT w.written FROM queen._written_since(live.id, archive.archived_until - interval '2 seconds') w)))
+        ORDER BY lease.next_due_at);
 END $$;
 COMMENT ON FUNCTION queen.log_sink_due_v1(text, text, text[], bigint) IS
 'Registers queues with a sink (all queues if p_queues is null) and returns those that are due.';
