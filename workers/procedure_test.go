@@ -38,6 +38,20 @@ func engineFunctions(sql string) []string {
 	return slices.Compact(names)
 }
 
+// functionsCalledBy returns the sorted names of the log_ functions that a procedure calls, itself or through its phases.
+func functionsCalledBy(t *testing.T, procedure string) (names []string) {
+	t.Helper()
+	for _, name := range engineFunctions(readSources(t, "../sql/functions/7_administration/maintenance/"+procedure+".sql")) {
+		if !strings.HasPrefix(name, "log_maintain_") {
+			names = append(names, name)
+		} else if name != procedure {
+			names = append(names, functionsCalledBy(t, name)...)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
 // A database without a server gets the same maintenance as one with a server.
 func TestProcedureCallsTheFunctionsOfTheLoops(t *testing.T) {
 	t.Parallel()
@@ -50,7 +64,7 @@ func TestProcedureCallsTheFunctionsOfTheLoops(t *testing.T) {
 		}
 	}
 	ofLoops := engineFunctions(queries.String())
-	ofProcedure := engineFunctions(readSources(t, "../sql/functions/7_administration/maintenance/run_maintenance_v1.sql"))
+	ofProcedure := functionsCalledBy(t, "run_maintenance_v1")
 	// The procedure has no request counters to store, does not wait for timers, and has no key to encrypt outputs with.
 	ofProcedure = append(ofProcedure, "log_flush_metrics_v1", "log_seconds_until_timer_v1", "log_list_child_outputs_v1", "log_store_child_output_v1")
 	require.ElementsMatch(t, ofLoops, ofProcedure, "A: the loops, B: run_maintenance_v1")
