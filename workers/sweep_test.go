@@ -198,7 +198,7 @@ func TestUnfinishedJobsDoNotSlowTheDeletionOfOthers(t *testing.T) {
 func TestProgressIsRecordedAfterALock(t *testing.T) {
 	t.Parallel()
 	d := dbtest.Reused(t)
-	const step = `SELECT FROM queen.log_partitions p, queen._retention_step(p.id, clock_timestamp())`
+	const step = `SELECT FROM queen.log_partitions p, queen._retention_step(p.id, queen._retention_rules(clock_timestamp()))`
 	conn, application := d.Conn(t), d.Conn(t)
 	execScript(t, conn, `SELECT queen.push_v1('q', '1');`+step)
 	execScript(t, application, `BEGIN; SELECT queen.push_v1('q', '2')`)

@@ -153,7 +153,7 @@ func TestBrowsePagesAgreeAcrossPartitions(t *testing.T) {
 		ts.PushOne("q", partition, fmt.Sprint(i))
 	}
 	ts.PushOne("q", "emptied", "0")
-	ts.Exec(`SELECT queen._retention_step(id, p_age_before => 'infinity') FROM queen.log_partitions WHERE name = 'emptied'`)
+	ts.Exec(`SELECT queen._retention_step(id, queen._retention_rules(p_age_before => 'infinity')) FROM queen.log_partitions WHERE name = 'emptied'`)
 	for skip := range partitions {
 		page := apitest.DecodeOK[wire.MessageList](t, ts.Get(fmt.Sprint("/api/v1/messages?limit=1&offset=", skip)))
 		require.Len(t, page.Messages, 1)

@@ -47,7 +47,7 @@ func TestRetentionPreviewDryRunAndHistoryAgree(t *testing.T) {
 	require.Equal(t, http.StatusNotFound, ts.Get("/api/v1/resources/queues/none/retention-preview").Status)
 	require.Equal(t, http.StatusBadRequest, ts.Get("/api/v1/resources/queues/a%00b/retention-preview").Status)
 
-	exec(`SELECT queen._retention_step(d.partition_id, d.age_before) FROM queen.log_retention_due_v1() d WHERE d.phase = 1`)
+	exec(`SELECT queen._retention_step(d.partition_id, queen._retention_rules(d.age_before)) FROM queen.log_retention_due_v1() d WHERE d.phase = 1`)
 	series := getObject(ts, "/api/v1/analytics/retention")
 	require.Equal(t, 1., series["bucketMinutes"])
 	require.NotContains(t, series, "rows")

@@ -402,7 +402,7 @@ func TestRetentionKeepsDelayedMessagesForAWaitingGroup(t *testing.T) {
 		"the waiting group gets a cursor")
 	one.Exec(`UPDATE queen.log_segments SET created_at = created_at - interval '2 hours'`)
 	require.Len(t, one.Pop("q", "consumerGroup=fast&subscriptionMode=all&autoAck=true").Messages, 1)
-	one.Exec(`SELECT queen._retention_step(id, p_completed_before => clock_timestamp()) FROM queen.log_partitions`)
+	one.Exec(`SELECT queen._retention_step(id, queen._retention_rules(p_completed_before => clock_timestamp())) FROM queen.log_partitions`)
 	got := <-waiting
 	require.Equal(t, http.StatusOK, got.Status)
 	require.Contains(t, string(got.Body), "for both")

@@ -43,7 +43,7 @@ var knownStates = []string{
 	// Without a group: one message was deleted, one is a dead letter, two are leased and three wait.
 	`SELECT queen.push_v1('busy', '1') FROM generate_series(1, 7)`,
 	`SELECT queen.pop_v1('busy', 1, p_auto_ack => true)`,
-	`SELECT queen._retention_step(partition_id, p_max_messages => 6) FROM queen.list_partition_status_v1('busy')`,
+	`SELECT queen._retention_step(partition_id, queen._retention_rules(p_max_messages => 6)) FROM queen.list_partition_status_v1('busy')`,
 	`SELECT queen.ack_v1(m.partition_id, ARRAY[m.transaction_id], m.lease_id, NULL, 'dlq') FROM queen.pop_v1('busy', 1) m`,
 	`SELECT queen.pop_v1('busy', 2, p_lease_seconds => 3600)`,
 

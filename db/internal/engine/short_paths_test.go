@@ -249,7 +249,7 @@ var shortPathOperations = []shortPathOperation{
 		SELECT seek_consumer_group_v1($queue, 'other', true);
 		SELECT replay_dead_letter_v1(id, p_only_group => NOT $rarely) FROM (SELECT id FROM log_dlq ORDER BY id) d;
 		SELECT pop_v2($queue, 1, 'other')`},
-	{2, nil, `SELECT _retention_step($row, now() - $small * interval '1 s')`},
+	{2, nil, `SELECT _retention_step($row, _retention_rules(now() - $small * interval '1 s'))`},
 	{1, nil, `SELECT log_purge_hashes_step_v1($row, now() - $small * interval '1 s'); SELECT log_reclaim_step_v1()`},
 	{1, nil, `SELECT log_compact_step_v1($row)`},
 	{2, nil, `SELECT log_settle_heads_step_v1(500, $small); SELECT log_mark_clock_v1()`},

@@ -65,7 +65,7 @@ func TestPeriodicRefreshNoticesChanges(t *testing.T) {
 		"changed subscription":  {before: `SELECT queen.delete_consumer_group_v1('g', 'q', false);`, change: `SELECT queen.update_subscription_v1('g', '2100-01-01T00:00:00Z')`},
 		"deleted dead letter":   {before: leaseB + rejectB, change: `SELECT queen.delete_dead_letter_v1(id) FROM queen.log_dlq`},
 		"dead letter of timer":  {change: `INSERT INTO queen.log_dlq (queue_id, partition_id, consumer_group, "offset", message_id, transaction_id) SELECT queue_id, id, '__timer__', -1, gen_random_uuid(), 't' FROM queen.log_partitions WHERE id = ` + enginetest.PartitionP},
-		"retention":             {change: `SELECT queen._retention_step(` + enginetest.PartitionP + `, clock_timestamp())`},
+		"retention":             {change: `SELECT queen._retention_step(` + enginetest.PartitionP + `, queen._retention_rules(clock_timestamp()))`},
 		"compaction":            {before: `SELECT queen.configure_queue_v1('q', '{"cleanupPolicy": "compact"}');`, change: `SELECT queen.log_compact_step_v1(` + enginetest.PartitionP + `) FROM generate_series(1, 3)`},
 		"partition cleanup":     {change: `SELECT queen.log_cleanup_partitions_step_v1(1, 5, now() + interval '2 days')`},
 		"new label":             {change: `SELECT queen.configure_queue_v1('q', '{"namespace": "other"}')`},

@@ -94,7 +94,7 @@ func TestFinishedRangesNoticeChanges(t *testing.T) {
 		"deleted dead letter":    {change: `SELECT queen.delete_dead_letter_v1(id) FROM queen.log_dlq`, current: "2 of 3"},
 		"dead letter of timer": {current: "2 of 3", change: `INSERT INTO queen.log_dlq (queue_id, partition_id, consumer_group, "offset", message_id, transaction_id)
 			SELECT queue_id, id, '__timer__', -1, gen_random_uuid(), 't' FROM queen.log_partitions WHERE id = ` + enginetest.PartitionP},
-		"retention": {change: `SELECT queen._retention_step(` + enginetest.PartitionP + `, clock_timestamp())`, current: "2 of 3"},
+		"retention": {change: `SELECT queen._retention_step(` + enginetest.PartitionP + `, queen._retention_rules(clock_timestamp()))`, current: "2 of 3"},
 		"retention of several partitions": {
 			before: `SELECT queen.push_v1('q', '3', 'e2500'); SELECT queen.pop_v1('q', 1, 'g', p_auto_ack => true);
 				SELECT queen.configure_queue_v1('q', '{"retentionEnabled": true, "completedRetentionSeconds": 1}', 'merge');`,

@@ -123,7 +123,7 @@ func (r *wideRun) operate() {
 			p_subscription_mode => %s)`, delivered, part, group, r.rng.IntN(2) == 0, start)
 	case roll < 75:
 		r.do(`SELECT s.frames, s.unread FROM queen.queues q JOIN queen.log_partitions p ON p.queue_id = q.id,
-			queen._retention_step(p.id, %s => '%s') s WHERE q.name = '$queue' AND p.name = '%s'`,
+			queen._retention_step(p.id, queen._retention_rules(%s => '%s')) s WHERE q.name = '$queue' AND p.name = '%s'`,
 			[]string{"p_age_before", "p_completed_before"}[r.rng.IntN(2)], at, part)
 	case roll < 80:
 		r.do(`SELECT queen.seek_consumer_group_v1('$queue', '%s', %s, p_dry_run => true) ->> 'preview'`, group, target)

@@ -36,7 +36,7 @@ type retentionStepRow struct {
 }
 
 func (q queries) retentionStep(ctx context.Context, arg retentionStepParams) (retentionStepRow, error) {
-	rows, _ := q.db.Query(ctx, `SELECT * FROM queen._retention_step($1, $2, $3, NULL, $4, $5, $6, $7)`,
+	rows, _ := q.db.Query(ctx, `SELECT * FROM queen._retention_step($1, queen._retention_rules($2, $3, NULL, $4, $5, $6), $7)`,
 		arg.PartitionID, arg.AgeBefore, arg.CompletedBefore, arg.MaxMessages, arg.IdleGroups, arg.IdleBefore, arg.MaxRows)
 	return pgx.CollectExactlyOneRow(rows, pgx.RowToStructByName[retentionStepRow])
 }

@@ -54,7 +54,7 @@ func TestFirstPopOfNewMessagesPassesDormantPartitions(t *testing.T) {
 	r.Wants(r.A, `SELECT count(*) FROM queen.pop_v1('q', 1, 'g', 'p5')`, int64(0))
 
 	// Retention deletes a message that the group should have received.
-	r.Exec(`SELECT queen._retention_step(id, now() + interval '1 s') FROM queen.log_partitions WHERE name IN ('p4', 'p6')`)
+	r.Exec(`SELECT queen._retention_step(id, queen._retention_rules(now() + interval '1 s')) FROM queen.log_partitions WHERE name IN ('p4', 'p6')`)
 	r.Wants(r.A, popAsNew, `late:"open"`, `p1:"after"`, `p2:"open"`, `p3:"after"`)
 	r.Exec(`SELECT queen.push_v1('q', '1', 'p4'), queen.push_v1('q', '1', 'p6')`)
 	r.Wants(r.A, `SELECT partition || ':' || coalesce(skipped, 0)
@@ -92,7 +92,7 @@ func TestDormantPartitionsHaveNothingPending(t *testing.T) {
 
 func TestCleanupGoesOnAfterAGroupHasSubscribed(t *testing.T) {
 	r := dormantQueue(t, 1100)
-	r.Exec(`SELECT queen._retention_step(id, now()) FROM queen.log_partitions, generate_series(1, 2)
+	r.Exec(`SELECT queen._retention_step(id, queen._retention_rules(now())) FROM queen.log_partitions, generate_series(1, 2)
 		WHERE name IN ('p1', 'p2')`) // the second call deletes what the first has hidden
 	r.Wants(r.A, popAsNew)
 	r.Wants(r.A, `SELECT worked FROM queen.log_cleanup_partitions_step_v1()`, int32(2))
@@ -133,7 +133,7 @@ func TestFirstPopCostsTheSameInAnyNumberOfDormantPartitions(t *testing.T) {
 const (
 	subscribeToAll = `SELECT count(*) FROM queen.log_subscribe_v1('q', 'g')`
 	// expire deletes the messages of a partition, and returns whether the step has finished and how many were unread.
-	expire = `SELECT s.unread || ' ' || s.done FROM queen.log_partitions p, queen._retention_step(p.id, now()) s
+	expire = `SELECT s.unread || ' ' || s.done FROM queen.log_partitions p, queen._retention_step(p.id, queen._retention_rules(now())) s
 		WHERE p.name = '%s'`
 )
 
@@ -147,7 +147,7 @@ func TestFirstPopOfAllMessagesCreatesCursorsAsNeeded(t *testing.T) {
 		UNION ALL SELECT sum(pending)::bigint FROM queen.partition_status
 		UNION ALL SELECT lag FROM queen.group_stats`, int64(1099), int64(1099), int64(1099))
 	r.Wants(r.A, `SELECT s.frames::int FROM queen.log_partitions p,
-		queen._retention_step(p.id, p_completed_before => now()) s WHERE p.name = 'p2'`, int32(0))
+		queen._retention_step(p.id, queen._retention_rules(p_completed_before => now())) s WHERE p.name = 'p2'`, int32(0))
 
 	// Only what is deleted after the subscription counts as skipped, and that does not postpone the cleanup.
 	for _, partition := range []string{"p1", "p2", "p2", "p3"} { // the second call deletes what the first has hidden
@@ -279,7 +279,7 @@ func TestCursorFromRetentionIgnoresTheOutcomesOfADeletedGroup(t *testing.T) {
 	r.Exec(`SELECT queen.nack_v1(partition_id, '{job}', lease_id, 'g', 'dlq', 'broken') FROM queen.pop_v1('q', 1, 'g', 'p1')`)
 	r.Exec(`SELECT queen.delete_dead_letters_v1('q'), queen.delete_consumer_group_v1('g')`)
 	r.Wants(r.A, subscribeToAll, int64(1))
-	r.Wants(r.A, `SELECT s.frames::int FROM queen.log_partitions p, queen._retention_step(p.id, p_max_messages => 1) s
+	r.Wants(r.A, `SELECT s.frames::int FROM queen.log_partitions p, queen._retention_step(p.id, queen._retention_rules(p_max_messages => 1)) s
 		WHERE p.name = 'p1'`, int32(1))
 	r.Exec(`SELECT queen.pop_v1('q', 1, 'g', 'p1', p_auto_ack => true)`)
 	r.Wants(r.A, `SELECT state FROM queen.get_job_v1(queen.reference_v1('q', 'p1', 'job', 1), 'g')`, "completed")

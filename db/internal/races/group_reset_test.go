@@ -228,7 +228,7 @@ func TestResetAndOtherChanges(t *testing.T) {
 func TestRetentionWaitsForAReset(t *testing.T) {
 	t.Parallel()
 	const removeCompleted = `SELECT sum(s.segments) FROM queen.log_partitions p,
-		queen._retention_step(p.id, NULL, clock_timestamp() + interval '1 hour') s`
+		queen._retention_step(p.id, queen._retention_rules(NULL, clock_timestamp() + interval '1 hour')) s`
 	for name, change := range map[string]string{
 		"seek":              seekInSteps,
 		"deletion":          deleteInSteps,
@@ -285,7 +285,7 @@ func TestRetentionDuringAResetIsNotTakenForDamage(t *testing.T) {
 	r := consumedQueue(t, `UPDATE queen.log_partitions SET last_write_at = last_write_at - interval '1 minute'`)
 	result := continueReset(r, enginetest.Scalar[string](t, r.DB, seekInSteps))
 	r.Exec(`UPDATE queen.group_resets SET mark = now()`) // a transaction of another test may have prevented one
-	r.Exec(`SELECT queen._retention_step(id, clock_timestamp()) FROM queen.log_partitions`)
+	r.Exec(`SELECT queen._retention_step(id, queen._retention_rules(clock_timestamp())) FROM queen.log_partitions`)
 	finishReset(r, result, "success")
 	r.Wants(r.A, `SELECT worked FROM queen.log_repair_searches_step_v1()`, int32(0))
 }

@@ -98,7 +98,7 @@ func TestGuaranteeNothingUnfinishedIsDeletedByDefault(t *testing.T) {
 		{"25 hours", "pending running retrying dead_letter"},
 		{"10 years", "pending running retrying dead_letter"},
 	} {
-		r.A.Exec(t, `SELECT queen._retention_step(partition_id, age_before, completed_before, max_bytes, max_messages)
+		r.A.Exec(t, `SELECT queen._retention_step(partition_id, queen._retention_rules(age_before, completed_before, max_bytes, max_messages))
 			FROM queen.log_retention_due_v1(p_now => now() + '`+after.time+`') WHERE phase = 1`)
 		r.Wants(r.A, `SELECT string_agg(key, ' ') FROM json_each_text(queen.count_jobs_v1('q')) WHERE value = '1'`, after.jobs)
 		r.Wants(r.A, `SELECT count(*) FROM queen.read_v1('events', 'Default', 0)`, int64(5))

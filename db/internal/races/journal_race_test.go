@@ -185,7 +185,7 @@ func TestStepCommitsOnceAfterRetention(t *testing.T) {
 	r.Exec(leaseJob)
 	r.Wants(r.B, record, "false")
 	r.Exec(`SELECT queen.ack_lease_v1(h.lease) FROM held h`)
-	r.Exec(`SELECT queen._retention_step(h.id, NULL, now() + i * interval '1 day') FROM held h, generate_series(1, 3) i`)
+	r.Exec(`SELECT queen._retention_step(h.id, queen._retention_rules(NULL, now() + i * interval '1 day')) FROM held h, generate_series(1, 3) i`)
 	r.Wants(r.B, `SELECT name FROM queen.job_journal`)
 	r.A.Go(record)
 	r.Fails(r.A, "40001")

@@ -105,7 +105,7 @@ func TestStepOfADeletedJob(t *testing.T) {
 		r.A.Exec(t, begin)
 		r.Wants(r.A, beginStep, "true")
 		r.Exec(`SELECT queen.ack_lease_v1(h.lease) FROM held h`)
-		r.Exec(`SELECT queen._retention_step(h.id, NULL, now() + i * interval '1 day') FROM held h, generate_series(1, 3) i`)
+		r.Exec(`SELECT queen._retention_step(h.id, queen._retention_rules(NULL, now() + i * interval '1 day')) FROM held h, generate_series(1, 3) i`)
 		r.A.Go(finishStep)
 		r.Fails(r.A, map[bool]string{true: "QN409", false: "40001"}[isReadCommitted])
 		r.A.Exec(t, enginetest.RollBack)

@@ -14,10 +14,10 @@ import (
 
 // The steps of the races, all on partition p. What is stored now is older than the cutoff of sweepAll.
 const (
-	sweepAll  = `SELECT segments FROM queen._retention_step(` + enginetest.PartitionP + `, clock_timestamp() + interval '1 hour')`
-	sweepRead = `SELECT segments FROM queen._retention_step(` + enginetest.PartitionP + `, NULL, clock_timestamp() + interval '1 hour')`
-	sweepOne  = `SELECT segments FROM queen._retention_step(` + enginetest.PartitionP + `, clock_timestamp() + interval '1 hour', p_max_rows => 1)`
-	evictAll  = `SELECT segments FROM queen._retention_step(` + enginetest.PartitionP + `, clock_timestamp() + interval '1 hour', p_age_rule => 'max_wait_time_eviction')`
+	sweepAll  = `SELECT segments FROM queen._retention_step(` + enginetest.PartitionP + `, queen._retention_rules(clock_timestamp() + interval '1 hour'))`
+	sweepRead = `SELECT segments FROM queen._retention_step(` + enginetest.PartitionP + `, queen._retention_rules(NULL, clock_timestamp() + interval '1 hour'))`
+	sweepOne  = `SELECT segments FROM queen._retention_step(` + enginetest.PartitionP + `, queen._retention_rules(clock_timestamp() + interval '1 hour'), p_max_rows => 1)`
+	evictAll  = `SELECT segments FROM queen._retention_step(` + enginetest.PartitionP + `, queen._retention_rules(clock_timestamp() + interval '1 hour'), p_age_rule => 'max_wait_time_eviction')`
 	purgeAll  = `SELECT segments FROM queen.log_purge_hashes_step_v1(` + enginetest.PartitionP + `, clock_timestamp() + interval '1 hour')`
 	audited   = `SELECT coalesce(sum(messages_deleted), 0)::bigint FROM queen.retention_history`
 	logStart  = `SELECT log_start FROM queen.log_partitions WHERE name = 'p'`
@@ -198,7 +198,7 @@ func TestTwoSweepersOnOnePartition(t *testing.T) {
 				return err
 			}
 			for range 3 {
-				if _, err := conn.Exec(context.Background(), `SELECT queen._retention_step(`+enginetest.PartitionP+`, clock_timestamp() + interval '1 hour', p_max_rows => 2)`); err != nil {
+				if _, err := conn.Exec(context.Background(), `SELECT queen._retention_step(`+enginetest.PartitionP+`, queen._retention_rules(clock_timestamp() + interval '1 hour'), p_max_rows => 2)`); err != nil {
 					return err
 				}
 			}
@@ -219,8 +219,8 @@ func TestTwoSweepersOnOnePartition(t *testing.T) {
 func TestStepsKilledAtEveryWrite(t *testing.T) {
 	t.Parallel()
 	for name, step := range map[string]string{
-		"retention": `SELECT * FROM queen._retention_step(` + enginetest.PartitionP + `, clock_timestamp() + interval '1 hour', NULL, NULL, 2, p_max_rows => 2)`,
-		"eviction":  `SELECT * FROM queen._retention_step(` + enginetest.PartitionP + `, clock_timestamp() + interval '1 hour', p_max_rows => 3, p_age_rule => 'max_wait_time_eviction')`,
+		"retention": `SELECT * FROM queen._retention_step(` + enginetest.PartitionP + `, queen._retention_rules(clock_timestamp() + interval '1 hour', NULL, NULL, 2), p_max_rows => 2)`,
+		"eviction":  `SELECT * FROM queen._retention_step(` + enginetest.PartitionP + `, queen._retention_rules(clock_timestamp() + interval '1 hour'), p_max_rows => 3, p_age_rule => 'max_wait_time_eviction')`,
 		"hashes":    `SELECT * FROM queen.log_purge_hashes_step_v1(` + enginetest.PartitionP + `, clock_timestamp() + interval '1 hour', 2)`,
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -325,8 +325,8 @@ func stopped(r enginetest.Race, t *testing.T, pid int32, ended <-chan error) (th
 func TestActivityOfAGroupInAnOpenTransaction(t *testing.T) {
 	t.Parallel()
 	const aged = `UPDATE queen.group_activity SET last_active_at = last_active_at - interval '1 hour', leased_until = 'epoch'`
-	const sweepIdle = `SELECT segments FROM queen._retention_step(` + enginetest.PartitionP + `, NULL, clock_timestamp() + interval '1 hour',
-		p_idle_groups => '{g}', p_idle_before => clock_timestamp() - interval '5 minutes')`
+	const sweepIdle = `SELECT segments FROM queen._retention_step(` + enginetest.PartitionP + `, queen._retention_rules(NULL, clock_timestamp() + interval '1 hour',
+		p_idle_groups => '{g}', p_idle_before => clock_timestamp() - interval '5 minutes'))`
 	before := []string{enginetest.PushNext, enginetest.PushNext, popNone, enginetest.PopAll, enginetest.EndLeases,
 		`SELECT queen.pop_v1('q', 100, 'other', 'p', p_auto_ack => true)`, aged}
 	t.Run("noted", func(t *testing.T) {

@@ -189,8 +189,8 @@ BEGIN
     UPDATE queen.group_activity SET last_active_at = now() - interval '1 day', leased_until = now() - interval '1 day'
     WHERE consumer_group = 'g';
     FOR i IN 1..2 LOOP
-        PERFORM queen._retention_step(d.partition_id, d.age_before, d.completed_before, d.max_bytes,
-            d.max_messages, d.idle_groups, d.idle_before)
+        PERFORM queen._retention_step(d.partition_id, queen._retention_rules(d.age_before, d.completed_before, d.max_bytes,
+            d.max_messages, d.idle_groups, d.idle_before))
         FROM queen.log_retention_due_v1(100) d WHERE d.phase = 1;
         ASSERT NOT EXISTS (SELECT FROM queen.doctor_v1(p_stuck_seconds => 60) d WHERE d.check_name = 'stuck group');
         ASSERT (SELECT s.held_by FROM queen.list_queue_status_v1() s WHERE s.queue = 'e') = 'g';

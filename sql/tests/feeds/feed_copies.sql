@@ -98,9 +98,9 @@ BEGIN
     PERFORM queen.push_v1('r', to_json(i), 'a') FROM generate_series(1, 3) i;
     SELECT m.partition_id INTO v_id FROM queen.pop_v1('r', 9, p_auto_ack => true) m;
     PERFORM pg_temp.connect('r');
-    PERFORM queen._retention_step(v_id, NULL, 'infinity');
+    PERFORM queen._retention_step(v_id, queen._retention_rules(NULL, 'infinity'));
     ASSERT (SELECT count(*) FROM queen.read_v2('r', 'a')) = 3;
-    PERFORM queen._retention_step(v_id, NULL, NULL, NULL, 1);
+    PERFORM queen._retention_step(v_id, queen._retention_rules(NULL, NULL, NULL, 1));
     ASSERT pg_temp.feed('r')::text LIKE '%retention deleted 2 messages of partition%';
     ASSERT pg_temp.copies('r') = 'a3' AND pg_temp.feed('r') = '{}';
 END $$;

@@ -5,7 +5,7 @@ BEGIN;
 \ir ../lib/enqueue.sql
 CREATE FUNCTION pg_temp.retain(p_queue text) RETURNS void LANGUAGE sql AS $$
     SELECT count(*) FROM queen.log_retention_due_v1(p_now => now() + interval '2 days') d,
-        queen._retention_step(d.partition_id, d.age_before, d.completed_before, NULL, NULL, d.idle_groups, d.idle_before)
+        queen._retention_step(d.partition_id, queen._retention_rules(d.age_before, d.completed_before, NULL, NULL, d.idle_groups, d.idle_before))
     WHERE d.phase = 1 AND d.queue = p_queue
 $$;
 

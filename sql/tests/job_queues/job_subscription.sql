@@ -24,11 +24,11 @@ BEGIN
         ASSERT pg_temp.warning(v_queue) IS NULL OR v_queue IN ('shared', 'read'), 'a worker has time to start';
         PERFORM queen.configure_queue_v1(v_queue, '{"retentionEnabled": true, "completedRetentionSeconds": 60, "groupIdleSeconds": 300}');
         PERFORM pg_temp.is((SELECT count(*) FROM queen.pop_v1(v_queue, 1, 'audit', p_auto_ack => true, p_subscription_mode => 'all')), 1, v_queue);
-        PERFORM queen._retention_step(p.id, p_completed_before => now() + interval '2 days') FROM queen.log_partitions p;
+        PERFORM queen._retention_step(p.id, queen._retention_rules(p_completed_before => now() + interval '2 days')) FROM queen.log_partitions p;
         PERFORM pg_temp.is(pg_temp.job_states(v_queue), 'pending', v_queue);
         ASSERT pg_temp.warning(v_queue) LIKE '%It has never had one. Start one, or use regent task detach %', v_queue;
         PERFORM pg_temp.is(pg_temp.run_all(v_queue), '1', v_queue);
-        PERFORM queen._retention_step(p.id, p_completed_before => now() + interval '2 days') FROM queen.log_partitions p;
+        PERFORM queen._retention_step(p.id, queen._retention_rules(p_completed_before => now() + interval '2 days')) FROM queen.log_partitions p;
         PERFORM pg_temp.is(pg_temp.job_states(v_queue), 'unknown', v_queue);
     END LOOP;
 END $$;
@@ -45,7 +45,7 @@ BEGIN;
 DO $$
 BEGIN
     PERFORM queen.pop_v1('audited', 1, 'audit', p_auto_ack => true, p_subscription_mode => 'all');
-    PERFORM queen._retention_step(p.id, p_completed_before => now() + interval '2 days') FROM queen.log_partitions p;
+    PERFORM queen._retention_step(p.id, queen._retention_rules(p_completed_before => now() + interval '2 days')) FROM queen.log_partitions p;
     PERFORM queen.define_job_queue_v1('unused'), queen.define_job_queue_v1('audited');
     ASSERT NOT EXISTS (SELECT FROM queen.queues WHERE ordered);
     ASSERT (SELECT count(*) FROM unnest('{unused,audited}'::text[]) q, queen.pop_v1(q)) = 2, 'both jobs have waited';

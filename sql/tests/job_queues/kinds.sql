@@ -106,10 +106,10 @@ BEGIN
     PERFORM queen.configure_queue_v1('early', '{"retentionEnabled": true, "completedRetentionSeconds": 60}');
     PERFORM pg_temp.enqueue('early', 1, '[{"partition": "k"}]');
     PERFORM queen.pop_v1('early', 1, 'audit', p_auto_ack => true, p_subscription_mode => 'all');
-    PERFORM queen._retention_step(p.id, p_completed_before => now() + interval '2 days') FROM queen.log_partitions p;
+    PERFORM queen._retention_step(p.id, queen._retention_rules(p_completed_before => now() + interval '2 days')) FROM queen.log_partitions p;
     PERFORM queen.define_job_queue_v1('early', '{"ordered": true, "conflation": true}');
     PERFORM pg_temp.is(pg_temp.run_all('early'), '1', 'the job has waited');
-    PERFORM queen._retention_step(p.id, p_completed_before => now() + interval '2 days') FROM queen.log_partitions p;
+    PERFORM queen._retention_step(p.id, queen._retention_rules(p_completed_before => now() + interval '2 days')) FROM queen.log_partitions p;
     PERFORM pg_temp.is(pg_temp.job_states('early'), 'unknown', 'queue mode does not hold it');
     ASSERT pg_temp.conflict('SELECT queen.pop_v1(''early'')') LIKE '%consumer group tasks%';
 

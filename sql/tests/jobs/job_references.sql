@@ -159,7 +159,7 @@ BEGIN
     PERFORM pg_temp.run('audited');
     PERFORM queen.ack_v1(m.partition_id, ARRAY[m.transaction_id], m.lease_id, 'audit', 'dlq')
     FROM queen.pop_v1('audited', 1, 'audit', p_subscription_mode => 'all') m;
-    PERFORM queen._retention_step(pg_temp.partition_id('audited'), 'infinity') FROM generate_series(1, 2);
+    PERFORM queen._retention_step(pg_temp.partition_id('audited'), queen._retention_rules('infinity')) FROM generate_series(1, 2);
     PERFORM pg_temp.is(j.state, 'dead_letter', 'for the other group') FROM queen.get_job_v2(v_job, 'audit') j;
     PERFORM pg_temp.is(pg_temp.jobs_of(v_job), 'unknown', 'for the task');
 END $$;
@@ -176,7 +176,7 @@ BEGIN
         v_job := pg_temp.enqueue(v_queue, '1', '-2 minutes');
         PERFORM queen.log_fire_timers_step_v1();
         PERFORM pg_temp.run(v_queue);
-        PERFORM queen._retention_step(pg_temp.partition_id(v_queue, 'Default'), 'infinity') FROM generate_series(1, 2);
+        PERFORM queen._retention_step(pg_temp.partition_id(v_queue, 'Default'), queen._retention_rules('infinity')) FROM generate_series(1, 2);
         IF v_queue = 'then pushed' THEN
             v_other := pg_temp.enqueue(v_queue, '2', NULL);
         ELSE
@@ -187,7 +187,7 @@ BEGIN
         PERFORM queen.cancel_job_v1(v_job);
         PERFORM pg_temp.is(pg_temp.jobs_of(v_job, v_other), 'unknown, pending', v_queue || ': after canceling the deleted job');
         PERFORM queen.ack_v1(m.partition_id, ARRAY[m.transaction_id], m.lease_id, NULL, 'dlq') FROM queen.pop_v1(v_queue) m;
-        PERFORM queen._retention_step(pg_temp.partition_id(v_queue, 'Default'), 'infinity') FROM generate_series(1, 2);
+        PERFORM queen._retention_step(pg_temp.partition_id(v_queue, 'Default'), queen._retention_rules('infinity')) FROM generate_series(1, 2);
         PERFORM pg_temp.is(pg_temp.jobs_of(v_job, v_other), 'unknown, dead_letter', v_queue || ': after the other has failed');
         PERFORM queen.replay_dead_letter_v1(j.dead_letter_id) FROM queen.get_job_v2(v_other) j;
         PERFORM pg_temp.is(pg_temp.jobs_of(v_job, v_other), 'unknown, pending', v_queue || ': after its redrive');
@@ -306,7 +306,7 @@ BEGIN
             PERFORM queen.ack_lease_v1(m.lease_id);
             PERFORM pg_temp.is(pg_temp.jobs_of(v_jobs[i]), 'completed', v_queue);
             PERFORM pg_temp.is(count(*), 0, 'violations') FROM queen.verify_v1(v_queue);
-            PERFORM queen._retention_step(m.partition_id, 'infinity') FROM generate_series(1, 2);
+            PERFORM queen._retention_step(m.partition_id, queen._retention_rules('infinity')) FROM generate_series(1, 2);
             PERFORM queen.log_cleanup_partitions_step_v1(p_now => now() + interval '90 days');
             PERFORM pg_temp.is(count(*), 0, 'partitions') FROM queen.log_partitions WHERE id = m.partition_id;
         END LOOP;

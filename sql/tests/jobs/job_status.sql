@@ -60,7 +60,7 @@ BEGIN
         PERFORM pg_temp.is(pg_temp.states(q, 4), 'dead_letter dead_letter canceled canceled', q);
         PERFORM pg_temp.is(pg_temp.states(q, 1, 'late'), 'unknown', q || ': from before the group');
         PERFORM pg_temp.is(pg_temp.job(queen.reference_v1(q, 'p', 'another id', 0)), 'unknown', q);
-        PERFORM queen._retention_step(pg_temp.partition_id(q), 'infinity') FROM generate_series(1, 3);
+        PERFORM queen._retention_step(pg_temp.partition_id(q), queen._retention_rules('infinity')) FROM generate_series(1, 3);
         PERFORM pg_temp.is(pg_temp.states(q, 2), 'unknown unknown', q || ': deleted');
         PERFORM pg_temp.is(count(*), 0, q || ': nothing stays') FROM queen.log_outcomes x WHERE x.partition_id = pg_temp.partition_id(q);
 

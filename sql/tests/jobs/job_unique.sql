@@ -75,7 +75,7 @@ BEGIN
     PERFORM pg_temp.enqueue('deleted', 0, '[{"uniqueKey": "k", "transactionId": "t", "delayMs": 60000}]');
     PERFORM queen.cancel_timer_v1('deleted', 't');
     PERFORM pg_temp.is(pg_temp.enqueue('deleted', 1, k), '1', 'the timer');
-    PERFORM queen._retention_step((pg_temp.job('deleted', 1)).partition_id, now() + interval '1 day');
+    PERFORM queen._retention_step((pg_temp.job('deleted', 1)).partition_id, queen._retention_rules(now() + interval '1 day'));
     PERFORM pg_temp.is(pg_temp.enqueue('deleted', 2, k), '2', 'the message'), queen.delete_queue_v1('deleted');
     PERFORM pg_temp.is(pg_temp.enqueue('deleted', 3, k), '3', 'the queue');
 END $$;

@@ -45,7 +45,7 @@ BEGIN
     PERFORM pg_temp.push('t', 100, 199);
     PERFORM pg_temp.delete('t', 80);
     ASSERT (SELECT min(m."offset") || ' ' || count(*) FROM queen.pop_v2('t', 1000, p_auto_ack => true) m) = '80 120';
-    PERFORM queen._retention_step(pg_temp.partition_id('t'), NULL, NULL, 0, 100);
+    PERFORM queen._retention_step(pg_temp.partition_id('t'), queen._retention_rules(NULL, NULL, 0, 100));
     ASSERT cardinality(pg_temp.messages('t', 0)) = 100, 'retention deletes the rest of the segment';
 
     -- Its row in the deduplication index has expired, but is still there.

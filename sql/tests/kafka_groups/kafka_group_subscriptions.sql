@@ -6,7 +6,7 @@ BEGIN;
 CREATE FUNCTION pg_temp.starts() RETURNS text LANGUAGE plpgsql AS $$
 BEGIN
     PERFORM queen.pop_v1('t', 100, 'worker', p.name, p_auto_ack => true) FROM queen.log_partitions p;
-    PERFORM queen._retention_step(p.id, NULL, clock_timestamp() + interval '1 day') FROM queen.log_partitions p;
+    PERFORM queen._retention_step(p.id, queen._retention_rules(NULL, clock_timestamp() + interval '1 day')) FROM queen.log_partitions p;
     RETURN (SELECT string_agg(p.log_start::text, ' ' ORDER BY p.name) FROM queen.log_partitions p);
 END $$;
 

@@ -77,7 +77,7 @@ $$;
 -- Deletes the finished jobs of a queue, or with p_all every job.
 CREATE FUNCTION pg_temp.retain(p_queue text, p_all boolean DEFAULT false) RETURNS void LANGUAGE sql AS $$
     SELECT count(*) FROM queen.queues q JOIN queen.log_partitions p ON p.queue_id = q.id, generate_series(1, 3) i,
-        queen._retention_step(p.id, CASE WHEN p_all AND i > 0 THEN 'infinity'::timestamptz END, now() + i * interval '1 day')
+        queen._retention_step(p.id, queen._retention_rules(CASE WHEN p_all AND i > 0 THEN 'infinity'::timestamptz END, now() + i * interval '1 day'))
     WHERE q.name = p_queue
 $$;
 -- Returns the number of rows in the tables of journals.

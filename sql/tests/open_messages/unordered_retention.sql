@@ -6,8 +6,8 @@ BEGIN;
 \ir ../lib/open_messages.sql
 
 CREATE FUNCTION pg_temp.delete_completed(p_queue text, p_idle text[] DEFAULT NULL) RETURNS bigint LANGUAGE sql AS $$
-    SELECT s.log_start FROM queen._retention_step(pg_temp.partition_id(p_queue), p_completed_before => 'infinity',
-        p_idle_groups => p_idle, p_idle_before => 'infinity') s
+    SELECT s.log_start FROM queen._retention_step(pg_temp.partition_id(p_queue), queen._retention_rules(p_completed_before => 'infinity',
+        p_idle_groups => p_idle, p_idle_before => 'infinity')) s
 $$;
 
 DO $$
@@ -37,7 +37,7 @@ DO $$
 BEGIN
     PERFORM pg_temp.known_state('limit', '{"retentionEnabled": true, "retentionMessages": 70}');
     PERFORM pg_temp.is(queen.get_retention_preview_v1('limit') #>> '{totals,unread}', '2', 'unread in the preview');
-    PERFORM pg_temp.is((SELECT concat_ws(' ', s.log_start, s.unread) FROM queen._retention_step(pg_temp.partition_id('limit'), p_max_messages => 70) s),
+    PERFORM pg_temp.is((SELECT concat_ws(' ', s.log_start, s.unread) FROM queen._retention_step(pg_temp.partition_id('limit'), queen._retention_rules(p_max_messages => 70)) s),
         '30 2', 'unread in the step');
     PERFORM pg_temp.check_group('limit', p_pending => 43, p_processing => 3, p_leases => 3, p_consumed => 55, p_first => 57);
     PERFORM pg_temp.check_queue('limit', p_total => 70, p_pending => 43, p_processing => 3, p_first => 57);
@@ -53,7 +53,7 @@ DO $$
 BEGIN
     PERFORM pg_temp.jobs('empty', 5, '{"leaseTime": 60}'), pg_temp.claim('empty', 3), pg_temp.finish('empty', '1c');
     PERFORM queen.log_extend_lease_v1(pg_temp.lease_of('empty', 0), 3 * 86400);
-    PERFORM queen._retention_step(pg_temp.partition_id('empty'), 'infinity') FROM generate_series(1, 2);
+    PERFORM queen._retention_step(pg_temp.partition_id('empty'), queen._retention_rules('infinity')) FROM generate_series(1, 2);
     PERFORM pg_temp.is((SELECT s.worked::integer FROM queen.log_cleanup_partitions_step_v1(1, p_now => now() + interval '2 days') s), 0, 'leased');
     PERFORM pg_temp.is((SELECT s.worked::integer FROM queen.log_cleanup_partitions_step_v1(1, p_now => now() + interval '5 days') s), 1, 'unused');
     PERFORM pg_temp.is((SELECT sum(s.skipped) FROM queen.unreported_skips s), 4, 'two open and two new messages');

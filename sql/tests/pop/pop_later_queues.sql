@@ -18,7 +18,7 @@ CREATE FUNCTION pg_temp.sweep() RETURNS numeric LANGUAGE sql AS $$
     SELECT sum(s.frames)
     FROM queen.log_retention_cutoffs_v1(NULL, clock_timestamp() + interval '1 minute') c
     JOIN queen.log_partitions p ON p.queue_id = c.queue_id,
-        queen._retention_step(p.id, c.age_before, c.completed_before) s
+        queen._retention_step(p.id, queen._retention_rules(c.age_before, c.completed_before)) s
 $$;
 -- Groups g and h consume q, which is then deleted.
 CREATE FUNCTION pg_temp.arrange(p_partition text DEFAULT NULL) RETURNS void LANGUAGE sql AS $$

@@ -85,14 +85,14 @@ BEGIN
         v_before := clock_timestamp();
         PERFORM pg_temp.pop(q, 1), pg_temp.finish(q, '1f'), pg_temp.pop(q, 1), pg_temp.output(q, 1, '"done"'), pg_temp.finish(q, '1c');
         v_id := pg_temp.partition_id(q);
-        PERFORM queen._retention_step(v_id, p_completed_before => v_before) FROM generate_series(1, 3);
+        PERFORM queen._retention_step(v_id, queen._retention_rules(p_completed_before => v_before)) FROM generate_series(1, 3);
         PERFORM pg_temp.is(pg_temp.states(q, 2), 'unknown completed', q);
         ASSERT (
             SELECT j.attempts = 2 AND j.last_error = 'why 1f' AND j.worker LIKE '%backend%' AND j.output::text = '"done"'
                 AND j.started_at > v_before AND j.finished_at BETWEEN j.started_at AND clock_timestamp()
             FROM pg_temp.job(q, 1) j), pg_temp.job(q, 1);
         ASSERT (SELECT bool_and(k.expires_at IS NULL) FROM queen.kv k WHERE strpos(k.key, v_id::text) > 0), 'it stays with the job';
-        PERFORM queen._retention_step(v_id, p_age_before => v_before) FROM generate_series(1, 3);
+        PERFORM queen._retention_step(v_id, queen._retention_rules(p_age_before => v_before)) FROM generate_series(1, 3);
         PERFORM pg_temp.is(pg_temp.states(q, 2), 'unknown unknown', q || ': a limit on age wins');
         PERFORM pg_temp.is(count(*), 0, q || ': its output') FROM queen.kv k WHERE strpos(k.key, v_id::text) > 0;
 
@@ -101,7 +101,7 @@ BEGIN
         v_before := clock_timestamp();
         PERFORM pg_temp.drain(q);
         PERFORM pg_temp.is(count(*), 0, q || ': nothing is recorded') FROM queen.log_outcomes x WHERE x.partition_id = pg_temp.partition_id(q);
-        PERFORM queen._retention_step(pg_temp.partition_id(q), p_completed_before => v_before) FROM generate_series(1, 3);
+        PERFORM queen._retention_step(pg_temp.partition_id(q), queen._retention_rules(p_completed_before => v_before)) FROM generate_series(1, 3);
         PERFORM pg_temp.is(pg_temp.states(q, 2), 'unknown unknown', q || ': retention counts from the push');
     END LOOP;
 END $$;

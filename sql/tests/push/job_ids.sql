@@ -26,7 +26,7 @@ CREATE FUNCTION pg_temp.forget() RETURNS void LANGUAGE sql AS $$
 $$;
 -- Deletes all messages of a queue, as retention does.
 CREATE FUNCTION pg_temp.delete_messages(p_queue text) RETURNS void LANGUAGE sql AS $$
-    SELECT queen._retention_step(p.id, 'infinity', NULL) FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = p_queue
+    SELECT queen._retention_step(p.id, queen._retention_rules('infinity', NULL)) FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = p_queue
 $$;
 
 DO $$

@@ -12,7 +12,7 @@ BEGIN
     PERFORM queen.log_refresh_all_stats_v1();
     ASSERT pg_temp.listed() -> 'messages' = '{"total": 5, "pending": 5, "processing": 4}', pg_temp.listed()::text;
 
-    PERFORM queen._retention_step(p.id, p_max_messages => 2) FROM queen.log_partitions p;
+    PERFORM queen._retention_step(p.id, queen._retention_rules(p_max_messages => 2)) FROM queen.log_partitions p;
     ASSERT pg_temp.listed() -> 'messages' = '{"total": 2, "pending": 2, "processing": 2}', pg_temp.listed()::text;
 
     UPDATE queen.stats SET last_computed_at = last_computed_at - interval '1 day';

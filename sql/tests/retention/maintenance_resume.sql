@@ -31,7 +31,7 @@ BEGIN
     PERFORM queen.configure_queue_v1('q', '{"completedRetentionSeconds": 60}');
     ASSERT pg_temp.due() = 'a', 'neither an unread nor a partly read segment: ' || pg_temp.due();
     ASSERT pg_temp.due() = 'a', 'it is listed until a step succeeds';
-    PERFORM queen._retention_step(pg_temp.id('a'), 'infinity') FROM generate_series(1, 2);
+    PERFORM queen._retention_step(pg_temp.id('a'), queen._retention_rules('infinity')) FROM generate_series(1, 2);
     ASSERT pg_temp.due() = '' AND pg_temp.due() = '';
     PERFORM queen.configure_queue_v1('q', '{"groupIdleSeconds": 1800}');
     ASSERT pg_temp.due() = '', 'all groups are idle, so all count';
@@ -41,7 +41,7 @@ BEGIN
     ASSERT pg_temp.due() = '';
     PERFORM queen.delete_consumer_group_v1('h');
     ASSERT pg_temp.due() = 'b', 'so does a deleted one';
-    PERFORM queen._retention_step(pg_temp.id('b'), 'infinity') FROM generate_series(1, 2);
+    PERFORM queen._retention_step(pg_temp.id('b'), queen._retention_rules('infinity')) FROM generate_series(1, 2);
     ASSERT pg_temp.due() = '';
     PERFORM pg_temp.consume('g', 'c');
     ASSERT pg_temp.due() = 'c', 'an old message that is consumed late';
@@ -88,7 +88,7 @@ BEGIN
     PERFORM queen.configure_queue_v1('q', '{"retentionMessages": 2}');
     ASSERT pg_temp.due() = 'x', 'a lower limit applies without a push';
     ASSERT pg_temp.due() = 'x', 'it is listed until a step succeeds';
-    PERFORM queen._retention_step(pg_temp.id('x'), p_max_messages => 2) FROM generate_series(1, 2);
+    PERFORM queen._retention_step(pg_temp.id('x'), queen._retention_rules(p_max_messages => 2)) FROM generate_series(1, 2);
     ASSERT pg_temp.due() = '';
     PERFORM queen.push_v1('q', '1', 'y');
     ASSERT pg_temp.due() = 'y', 'after a push';
@@ -128,7 +128,7 @@ BEGIN
     ASSERT pg_temp.to_compact() = 1, 'after an option change';
     PERFORM pg_temp.compact();
     ASSERT pg_temp.to_compact() = 0;
-    PERFORM queen._retention_step(pg_temp.id('keyed'), 'infinity', p_age_rule => 'max_wait_time_eviction');
+    PERFORM queen._retention_step(pg_temp.id('keyed'), queen._retention_rules('infinity'), p_age_rule => 'max_wait_time_eviction');
     ASSERT pg_temp.to_compact() = 1, 'when retention has deleted its keys';
     PERFORM pg_temp.compact();
     ASSERT pg_temp.to_compact() = 0 AND NOT EXISTS (SELECT FROM queen.log_keys);

@@ -49,11 +49,11 @@ BEGIN
 
     -- A manual sweep.
     FOR r IN SELECT * FROM queen.log_retention_due_v1() d WHERE d.phase = 1 LOOP
-        PERFORM queen._retention_step(r.partition_id, r.age_before, r.completed_before, r.max_bytes, r.max_messages, r.idle_groups, r.idle_before);
+        PERFORM queen._retention_step(r.partition_id, queen._retention_rules(r.age_before, r.completed_before, r.max_bytes, r.max_messages, r.idle_groups, r.idle_before));
     END LOOP;
     ASSERT pg_temp.due() LIKE '1age/p 1age/young 2%', 'what was hidden and not yet deleted is due until it is: ' || pg_temp.due();
     FOR r IN SELECT * FROM queen.log_retention_due_v1() d WHERE d.phase = 1 LOOP
-        PERFORM queen._retention_step(r.partition_id, r.age_before, r.completed_before, r.max_bytes, r.max_messages, r.idle_groups, r.idle_before);
+        PERFORM queen._retention_step(r.partition_id, queen._retention_rules(r.age_before, r.completed_before, r.max_bytes, r.max_messages, r.idle_groups, r.idle_before));
     END LOOP;
     ASSERT pg_temp.due() LIKE '2age/p 2%', 'and no longer: ' || pg_temp.due();
     UPDATE queen.queues SET deleted_at = now() WHERE name = 'wait';

@@ -60,9 +60,9 @@ BEGIN
     -- The sweep does what the preview said.
     FOR r IN SELECT * FROM queen.log_retention_due_v1() d ORDER BY d.phase LOOP
         IF r.phase = 1 THEN
-            PERFORM queen._retention_step(r.partition_id, r.age_before, r.completed_before, r.max_bytes, r.max_messages, r.idle_groups, r.idle_before);
+            PERFORM queen._retention_step(r.partition_id, queen._retention_rules(r.age_before, r.completed_before, r.max_bytes, r.max_messages, r.idle_groups, r.idle_before));
         ELSIF r.phase = 3 THEN
-            PERFORM queen._retention_step(r.partition_id, r.before, p_age_rule => 'max_wait_time_eviction');
+            PERFORM queen._retention_step(r.partition_id, queen._retention_rules(r.before), p_age_rule => 'max_wait_time_eviction');
         END IF;
     END LOOP;
     SELECT string_agg(format('%s:%s:%s-%s:%s:%s', p.name, h.retention_type, h.first_offset, h.last_offset, h.messages_deleted, h.unread_deleted), ' ' ORDER BY p.name, h.first_offset)

@@ -25,7 +25,7 @@ BEGIN
 END $$;
 CREATE FUNCTION pg_temp.step(p_id uuid, p_age numeric DEFAULT NULL, p_completed numeric DEFAULT NULL, p_bytes bigint DEFAULT NULL,
     p_messages bigint DEFAULT NULL, p_rows integer DEFAULT 1000) RETURNS queen.retention_step_row LANGUAGE sql AS $$
-    SELECT * FROM queen._retention_step(p_id, pg_temp.at(p_age), pg_temp.at(p_completed), p_bytes, p_messages, p_max_rows => p_rows)
+    SELECT * FROM queen._retention_step(p_id, queen._retention_rules(pg_temp.at(p_age), pg_temp.at(p_completed), p_bytes, p_messages), p_max_rows => p_rows)
 $$;
 CREATE FUNCTION pg_temp.cut(p_id uuid, p_age numeric, p_rows integer) RETURNS queen.retention_cut_row LANGUAGE sql AS $$
     SELECT c.cut FROM queen._owner(p_id) o, queen._retention_cuts(ARRAY[p_id], json_populate_record(NULL::queen.retention_cutoff_row,
@@ -135,8 +135,8 @@ BEGIN
     ASSERT (SELECT (s.base_offset) FROM queen.log_push_v1('{all}', '{p}', '{1}', '{1}') s) = 12, 'offsets go on';
     ASSERT pg_temp.sweep(v_id, 100) = 12, 'what is new stays';
     ASSERT pg_temp.history(v_id) = 'retention 12/12/60/3 0-11', 'frames, not rows';
-    ASSERT (SELECT x.segments = 0 AND x.log_start IS NULL AND x.done FROM queen._retention_step(gen_random_uuid(), now()) x), 'a vanished partition';
-    ASSERT (SELECT x.segments = 0 AND x.log_start IS NULL AND x.done FROM queen._retention_step(NULL, now()) x), 'none';
+    ASSERT (SELECT x.segments = 0 AND x.log_start IS NULL AND x.done FROM queen._retention_step(gen_random_uuid(), queen._retention_rules(now())) x), 'a vanished partition';
+    ASSERT (SELECT x.segments = 0 AND x.log_start IS NULL AND x.done FROM queen._retention_step(NULL, queen._retention_rules(now())) x), 'none';
 END $$;
 
 -- A step scans a bounded number of segments.
@@ -274,9 +274,9 @@ DECLARE
     v_lease text;
 BEGIN
     SELECT x.lease_id INTO v_lease FROM queen.log_pop_v2('evict', 'p', 'g', 4, p_lease_seconds => 600) x LIMIT 1;
-    SELECT * INTO r FROM queen._retention_step(v_id, pg_temp.at(3), p_age_rule => 'max_wait_time_eviction');
+    SELECT * INTO r FROM queen._retention_step(v_id, queen._retention_rules(pg_temp.at(3)), p_age_rule => 'max_wait_time_eviction');
     ASSERT (r.segments, r.frames, r.unread, r.log_start, r.done) = (3, 6, 6, 6, false), 'leased ones too: ' || r::text;
-    SELECT * INTO r FROM queen._retention_step(v_id, pg_temp.at(3), p_age_rule => 'max_wait_time_eviction');
+    SELECT * INTO r FROM queen._retention_step(v_id, queen._retention_rules(pg_temp.at(3)), p_age_rule => 'max_wait_time_eviction');
     ASSERT (r.reclaimed, r.done) = (3, true), r::text;
     PERFORM pg_temp.exact(v_id);
     ASSERT pg_temp.history(v_id) = 'max_wait_time_eviction 6/6/30/3 0-5', 'got ' || pg_temp.history(v_id);
@@ -286,7 +286,7 @@ BEGIN
     ASSERT (SELECT c.committed FROM queen.log_consumers c WHERE c.partition_id = v_id) = 1, 'the cursor moved, forwards';
     UPDATE queen.log_consumers c SET lease_expires_at = now() - interval '1 s' WHERE c.partition_id = v_id;
     ASSERT (SELECT min(x.first_offset) FROM queen.log_pop_v2('evict', 'p', 'g', 10) x) = 6, 'continues at the next existing offset';
-    ASSERT (SELECT x.done AND x.segments = 0 FROM queen._retention_step(v_id, NULL, p_age_rule => 'max_wait_time_eviction') x), 'nothing is deleted without a cutoff';
+    ASSERT (SELECT x.done AND x.segments = 0 FROM queen._retention_step(v_id, queen._retention_rules(NULL), p_age_rule => 'max_wait_time_eviction') x), 'nothing is deleted without a cutoff';
 END $$;
 
 -- The deduplication index has its own watermark and cutoff, and writes no history.
@@ -346,7 +346,7 @@ BEGIN
     DELETE FROM queen.group_activity WHERE queue_id = v_queue AND slot = 2;
     INSERT INTO queen.group_activity VALUES (v_queue, 'fast', 1, v_before - interval '1 s', v_before);
     ASSERT queen._slowest_active(v_id, v_queue, '{slow,fast}', v_before, false) = 0, 'when all groups are idle, all of them limit deletion';
-    PERFORM queen._retention_step(v_id, NULL, now(), p_idle_groups => '{slow}', p_idle_before => v_before);
+    PERFORM queen._retention_step(v_id, queen._retention_rules(NULL, now(), p_idle_groups => '{slow}', p_idle_before => v_before));
     ASSERT pg_temp.history(v_id) = 'completed_retention 4/3/20/4 0-3', 'consumed but for the idle group, whose loss is counted: ' || pg_temp.history(v_id);
     DELETE FROM queen.log_consumers WHERE partition_id = v_id;
     ASSERT queen._slowest_active(v_id, v_queue, '{slow}', v_before, false) IS NULL;

@@ -21,8 +21,8 @@ $$;
 CREATE FUNCTION pg_temp.sweep() RETURNS numeric LANGUAGE sql AS $$
     SELECT sum(s.frames)
     FROM queen.log_retention_cutoffs_v1() c, queen.log_partitions p, generate_series(1, 2) i,
-        queen._retention_step(p.id, c.age_before, c.completed_before, c.max_bytes, c.max_messages, c.idle_groups,
-            c.idle_before, 100 + i) s
+        queen._retention_step(p.id, queen._retention_rules(c.age_before, c.completed_before, c.max_bytes, c.max_messages, c.idle_groups,
+            c.idle_before), 100 + i) s
 $$;
 CREATE FUNCTION pg_temp.preview() RETURNS text LANGUAGE sql AS $$
     SELECT concat(t ->> 'messages', ' messages, ', t ->> 'unread', ' unread')

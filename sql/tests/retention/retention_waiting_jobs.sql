@@ -32,7 +32,7 @@ BEGIN
             v_listed := v_listed + 1;
             LOOP
                 EXIT WHEN CASE r.phase
-                    WHEN 1 THEN (SELECT s.done FROM queen._retention_step(r.partition_id, NULL, r.completed_before, p_max_rows => 3) s)
+                    WHEN 1 THEN (SELECT s.done FROM queen._retention_step(r.partition_id, queen._retention_rules(NULL, r.completed_before), p_max_rows => 3) s)
                     ELSE (SELECT s.done FROM queen.log_purge_hashes_step_v1(r.partition_id, r.before) s) END;
             END LOOP;
         END LOOP;

@@ -59,7 +59,7 @@ BEGIN
 
     -- Expired jobs that disappear without an outcome do not hide later ones.
     PERFORM queen.define_job_queue_v1('t', '{}'), pg_temp.enqueue('t', 0, pg_temp.times(3, c_expiring)), pg_temp.pass('2 min'), pg_temp.endings('t');
-    PERFORM queen._retention_step(pg_temp.partition_id('t'), 'infinity');
+    PERFORM queen._retention_step(pg_temp.partition_id('t'), queen._retention_rules('infinity'));
     PERFORM pg_temp.endings('t'), pg_temp.endings('t');
     PERFORM pg_temp.enqueue('t', 3, pg_temp.times(2, c_expiring)), pg_temp.pass('2 min'), pg_temp.run_all('t');
     PERFORM pg_temp.is(pg_temp.endings('t'), '5 expired', 'after retention');
@@ -69,11 +69,11 @@ BEGIN
         PERFORM queen.define_job_queue_v1(q, q::jsonb), queen.log_subscribe_v1(q, 'audit', 'all');
         PERFORM pg_temp.enqueue(q, 0, pg_temp.times(2)), pg_temp.run_all(q);
         PERFORM pg_temp.enqueue(q, 2, pg_temp.times(4)), pg_temp.take(q, 1), pg_temp.end_job(q, 2, 'failed');
-        PERFORM queen._retention_step(pg_temp.partition_id(q), 'infinity', p_age_rule => 'max_wait_time_eviction');
+        PERFORM queen._retention_step(pg_temp.partition_id(q), queen._retention_rules('infinity'), p_age_rule => 'max_wait_time_eviction');
         PERFORM pg_temp.pass('1 day'), pg_temp.run_all(q);
         PERFORM pg_temp.is(pg_temp.endings(q), '2 completed, 4 deleted', q);
         PERFORM pg_temp.enqueue(q, 6, pg_temp.times(1));
-        PERFORM queen._retention_step(pg_temp.partition_id(q), 'infinity');
+        PERFORM queen._retention_step(pg_temp.partition_id(q), queen._retention_rules('infinity'));
         PERFORM pg_temp.endings(q);
         PERFORM pg_temp.is(queen.list_task_stats_v1(q) #>> '{tasks,0,health,reason}', 'retention has deleted 5 unfinished jobs', q);
     END LOOP;

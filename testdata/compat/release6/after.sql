@@ -78,7 +78,7 @@ $$;
 
 DO $$
 BEGIN
-    PERFORM queen._retention_step(partition_id, p_completed_before => now() + interval '2 days') FROM unstarted;
+    PERFORM queen._retention_step(partition_id, queen._retention_rules(p_completed_before => now() + interval '2 days')) FROM unstarted;
     ASSERT EXISTS (SELECT FROM queen.pop_v1('unstarted')), 'retention keeps a job for the first worker of its task';
 END
 $$;

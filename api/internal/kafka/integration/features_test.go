@@ -50,12 +50,12 @@ func (b *broker) deleteCompleted() {
 	b.T.Helper()
 	b.Exec(`SELECT queen.pop_v1('t', 100, 'worker', p.name, p_auto_ack => true, p_subscription_mode => 'all')
 		FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id AND q.name = 't'`)
-	b.Exec(`SELECT queen._retention_step(id, NULL, 'infinity') FROM queen.log_partitions`)
+	b.Exec(`SELECT queen._retention_step(id, queen._retention_rules(NULL, 'infinity')) FROM queen.log_partitions`)
 }
 
 func (b *broker) deleteEverything() {
 	b.T.Helper()
-	b.Exec(`SELECT queen._retention_step(id, 'infinity') FROM queen.log_partitions`)
+	b.Exec(`SELECT queen._retention_step(id, queen._retention_rules('infinity')) FROM queen.log_partitions`)
 	b.Exec(`SELECT queen.log_cleanup_partitions_step_v1(1, p_now => now() + interval '1 year')`)
 	require.Zero(b.T, b.QueryInt(`SELECT count(*) FROM queen.partition_head WHERE log_start <= head_offset`))
 }

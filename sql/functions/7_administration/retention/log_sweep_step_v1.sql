@@ -33,10 +33,8 @@ BEGIN
         IF r_rules.queue_id IS NOT NULL AND p_phase = 2 THEN
             SELECT * INTO r_step FROM queen.log_purge_hashes_step_v1(p_partition_id, r_rules.hashes_before, v_rows);
         ELSIF r_rules.queue_id IS NOT NULL THEN
-            r_step := queen._retention_step(p_partition_id, r_rules.age_before, r_rules.completed_before,
-                r_rules.max_bytes, r_rules.max_messages,
-                r_rules.idle_groups, r_rules.idle_before, v_rows, CASE p_phase WHEN 1 THEN 'retention' ELSE 'max_wait_time_eviction' END,
-                r_rules.archive_before);
+            r_step := queen._retention_step(p_partition_id, r_rules, v_rows,
+                CASE p_phase WHEN 1 THEN 'retention' ELSE 'max_wait_time_eviction' END);
         END IF;
         v_state := CASE WHEN r_step.done THEN 'done'
             WHEN greatest(r_step.segments, r_step.reclaimed) >= v_rows THEN 'more'

@@ -34,10 +34,11 @@ BEGIN
     RETURN QUERY
     SELECT head.id, ROW(counted.rule, counted.first_offset, counted.boundary, counted.segments, counted.frames,
         counted.bytes, counted.unread,
-        cuts.is_clipped OR counted.boundary <= head.head_offset
-            AND p_max_rows <= counted.segments + CASE WHEN counted.first_offset > head.log_start THEN (
-            SELECT count(*) FROM queen.log_segments s
-            WHERE s.partition_id = head.id AND s.base_offset >= head.log_start AND s.base_offset < counted.first_offset)
+        -- There may be more to delete if this cut and the one before it have reached p_max_rows together.
+        cuts.is_clipped OR counted.boundary <= head.head_offset AND p_max_rows <= counted.segments + CASE
+            WHEN counted.first_offset > head.log_start THEN (
+                SELECT count(*) FROM queen.log_segments s
+                WHERE s.partition_id = head.id AND s.base_offset >= head.log_start AND s.base_offset < counted.first_offset)
             ELSE 0 END)::queen.retention_cut_row
     FROM unnest(p_partition_ids, v_consumed) part (id, consumed)
     CROSS JOIN LATERAL (SELECT * FROM queen.partition_head x WHERE x.id = part.id OFFSET 0) head
@@ -49,12 +50,14 @@ BEGIN
     ) first_segment
     -- Unless the first segment is fully consumed, completedRetentionSeconds deletes nothing.
     CROSS JOIN LATERAL (
-        SELECT CASE WHEN first_segment.created_at < r_rules.completed_before
-            AND part.consumed >= first_segment.end_offset THEN least(part.consumed + 1, first_segment.job_limit,
-            (SELECT a.boundary FROM queen._boundary_by_age(head.id, head.log_start, head.head_offset,
-                r_rules.completed_before, p_max_rows) a)) END
+        SELECT CASE WHEN first_segment.created_at < r_rules.completed_before AND part.consumed >= first_segment.end_offset
+            THEN least(part.consumed + 1, first_segment.job_limit, (
+                SELECT a.boundary
+                FROM queen._boundary_by_age(head.id, head.log_start, head.head_offset, r_rules.completed_before, p_max_rows) a))
+            END
         OFFSET 0
     ) old (boundary)
+    -- The period of a task's job begins when it ends, and not when it was stored.
     CROSS JOIN LATERAL (
         SELECT least(old.boundary, CASE WHEN v_of_task AND old.boundary IS NOT NULL THEN (
             SELECT e.at FROM queen._first_recently_ended(head.id, head.log_start, old.boundary - 1,
@@ -91,13 +94,38 @@ BEGIN
     WHERE cuts.boundary > cuts.first_offset;
 END $$;
 
--- Returns the rules under which _retention_cuts enforces maxWaitTimeSeconds, and nothing else.
-CREATE OR REPLACE FUNCTION queen._eviction_rules(r_rules queen.retention_cutoff_row) RETURNS queen.retention_cutoff_row
+/*
+ * Builds the rules that _retention_cuts applies, from only those that are given.
+ *
+ * p_age_before applies to all messages. p_completed_before applies to those that every group has consumed, ignoring the
+ * groups in p_idle_groups that have been inactive since p_idle_before. p_max_bytes and p_max_messages delete segments
+ * until the rest fits, but never the newest.
+ */
+CREATE OR REPLACE FUNCTION queen._retention_rules(
+    p_age_before timestamptz DEFAULT NULL,
+    p_completed_before timestamptz DEFAULT NULL,
+    p_max_bytes bigint DEFAULT NULL,
+    p_max_messages bigint DEFAULT NULL,
+    p_idle_groups text[] DEFAULT NULL,
+    p_idle_before timestamptz DEFAULT NULL,
+    p_queue_id uuid DEFAULT NULL
+) RETURNS queen.retention_cutoff_row
 LANGUAGE plpgsql IMMUTABLE AS $$
 DECLARE
-    r_out queen.retention_cutoff_row;
+    r_rules queen.retention_cutoff_row;
 BEGIN
-    r_out.queue_id := r_rules.queue_id;
-    r_out.age_before := r_rules.evict_before;
-    RETURN r_out;
+    r_rules.queue_id := p_queue_id;
+    r_rules.age_before := p_age_before;
+    r_rules.completed_before := p_completed_before;
+    r_rules.max_bytes := p_max_bytes;
+    r_rules.max_messages := p_max_messages;
+    r_rules.idle_groups := p_idle_groups;
+    r_rules.idle_before := p_idle_before;
+    RETURN r_rules;
 END $$;
+
+-- Returns the rules under which _retention_cuts enforces maxWaitTimeSeconds, and nothing else.
+CREATE OR REPLACE FUNCTION queen._eviction_rules(r_rules queen.retention_cutoff_row) RETURNS queen.retention_cutoff_row
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT queen._retention_rules(p_age_before => r_rules.evict_before, p_queue_id => r_rules.queue_id)
+$$;

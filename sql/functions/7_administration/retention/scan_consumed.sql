@@ -128,7 +128,7 @@ CREATE OR REPLACE FUNCTION queen._consumed_scans(
 )
 LANGUAGE sql STABLE AS $$
     SELECT rules.queue_id, rules.idle_groups, rules.idle_before, activity.settings, resume.scan_from, rules.completed_before,
-        CASE WHEN pass.restart THEN p_horizon ELSE scan.started_at END, scan.started_at, scan.return_to
+        CASE WHEN this_round.restart THEN p_horizon ELSE scan.started_at END, scan.started_at, scan.return_to
     FROM unnest(r_rules) rules
     CROSS JOIN LATERAL (
         SELECT max(least(a.last_active_at, a.worked_at)) AS active_at,
@@ -136,14 +136,15 @@ LANGUAGE sql STABLE AS $$
         FROM queen.group_activity a
         WHERE a.queue_id = rules.queue_id
     ) activity
-    CROSS JOIN LATERAL (SELECT *
-        FROM queen._maintenance_position('retention_completed', rules.queue_id, activity.settings) OFFSET 0) scan
+    CROSS JOIN LATERAL (
+        SELECT * FROM queen._maintenance_position('retention_completed', rules.queue_id, activity.settings) OFFSET 0
+    ) scan
     CROSS JOIN LATERAL (
         -- A round from the future means that the clock has stepped back.
         SELECT scan.started_at IS NULL
             OR scan.return_to IS NULL AND (activity.active_at >= scan.started_at OR scan.started_at > p_horizon) AS restart
-    ) pass
-    CROSS JOIN LATERAL (SELECT CASE WHEN pass.restart THEN '-infinity' ELSE scan.scanned_to END AS scan_from) resume
+    ) this_round
+    CROSS JOIN LATERAL (SELECT CASE WHEN this_round.restart THEN '-infinity' ELSE scan.scanned_to END AS scan_from) resume
     WHERE rules.completed_before IS NOT NULL AND (scan.return_to IS NOT NULL OR (
         SELECT true FROM queen.log_partitions p
         WHERE p.queue_id = rules.queue_id AND p.oldest_live_at >= resume.scan_from AND p.oldest_live_at < rules.completed_before
