@@ -28,7 +28,7 @@ SELECT concat_ws(E'\n',
     (SELECT string_agg(to_jsonb(h)::text, E'\n' ORDER BY h.executed_at) FROM queen.retention_history h))`
 
 // compactionFunctions are the functions of a step that write or lock.
-var compactionFunctions = []string{"log_compact_step_v1", "_index_keys", "_try_lock_compaction", "_compacted", "_rewrite_segments",
+var compactionFunctions = []string{"log_compact_step_v1", "_index_keys", "_try_lock_compaction", "_compacted", "_rebuild_segments", "_rewrite_segments",
 	"_rewritable", "_account_removed", "_prune_keys", "_schedule_compaction"}
 
 // crashPoint terminates its own backend on the nth call, where n is the setting test.crash_in. It is called through

@@ -1,6 +1,51 @@
+-- Returns the stored counts of a tenant's queues, and the number of their groups. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._workload_queues(p_tenant_id uuid)
+RETURNS TABLE (id uuid, name text, namespace text, task text, pending bigint, processing bigint, dead bigint, bytes bigint,
+    partitions bigint, groups bigint)
+LANGUAGE sql STABLE AS $$
+    SELECT queue.id, queue.name, coalesce(queue.namespace, ''), coalesce(queue.task, ''),
+        coalesce(stats.pending_messages, 0), coalesce(stats.processing_messages, 0), coalesce(stats.dead_letter_messages, 0),
+        coalesce(stats.retained_bytes, 0), coalesce(stats.child_count, 0), coalesce(readers.groups, 0)
+    FROM queen.queues queue
+    LEFT JOIN (
+        SELECT u.queue_id, count(*) AS groups
+        FROM (
+            SELECT x.queue_id, x.consumer_group FROM queen.consumer_groups_metadata x
+            WHERE x.partition_name = '' AND x.namespace = '' AND x.task = ''
+            UNION
+            SELECT k.queue_id, k.consumer_group FROM queen.group_stats k WHERE NOT k.registered
+        ) u
+        GROUP BY u.queue_id
+    ) readers ON readers.queue_id = queue.id
+    LEFT JOIN queen.stats ON stats.stat_type = 'queue' AND stats.stat_key = queue.id::text
+    WHERE queue.tenant_id = p_tenant_id AND queue.deleted_at IS NULL
+$$;
+
+-- Builds one row of the workload. Only that of a single queue has a namespace and a task.
+CREATE OR REPLACE FUNCTION queen._workload_row(
+    p_group_by text,
+    p_key text,
+    p_queues bigint,
+    p_namespace text,
+    p_task text,
+    p_window json,
+    p_series json,
+    p_backlog json
+) RETURNS json
+LANGUAGE sql STABLE AS $$
+    SELECT CASE WHEN p_group_by = 'queue'
+        THEN json_build_object('key', p_key, 'queues', p_queues, 'namespace', p_namespace, 'task', p_task,
+            'window', p_window, 'series', p_series, 'now', p_backlog)
+        ELSE json_build_object('key', p_key, 'queues', p_queues, 'window', p_window, 'series', p_series, 'now', p_backlog) END
+$$;
+
 /*
  * Builds the response of GET /api/v1/analytics/workload. Filters do not apply to the tenant total. buckets lists the
  * times with activity on any of the tenant's queues; a row has null for a bucket in which it had none.
+ *
+ * A row of the response is identified by (is_total, key). The statement first chooses the rows and their queues (shown).
+ * It then computes the three parts of each: the present counts (backlog), a value for each bucket (series), and the sums
+ * over the whole range (totals).
  *
  * Isolation: any; one statement.
  * Bounds:    reads one row per queue and minute of the range, and one per group; returns at most p_max_rows (1
@@ -32,40 +77,22 @@ BEGIN
     END IF;
     RETURN (
         WITH tenant_queue AS MATERIALIZED (
-            SELECT q.id, q.name, coalesce(q.namespace, '') AS namespace, coalesce(q.task, '') AS task,
-                coalesce(s.pending_messages, 0) AS pending, coalesce(s.processing_messages, 0) AS processing,
-                coalesce(s.dead_letter_messages, 0) AS dead, coalesce(s.retained_bytes, 0) AS bytes,
-                coalesce(s.child_count, 0) AS partitions,
-                coalesce(g.groups, 0) AS groups
-            FROM queen.queues q
-            LEFT JOIN (
-                SELECT u.queue_id, count(*) AS groups
-                FROM (
-                    SELECT x.queue_id, x.consumer_group FROM queen.consumer_groups_metadata x
-                    WHERE x.partition_name = '' AND x.namespace = '' AND x.task = ''
-                    UNION
-                    SELECT k.queue_id, k.consumer_group FROM queen.group_stats k WHERE NOT k.registered
-                ) u
-                GROUP BY u.queue_id
-            ) g ON g.queue_id = q.id
-            LEFT JOIN queen.stats s ON s.stat_type = 'queue' AND s.stat_key = q.id::text
-            WHERE q.tenant_id = v_tenant AND q.deleted_at IS NULL
+            SELECT id, name COLLATE "C", namespace COLLATE "C", task COLLATE "C", pending, processing, dead, bytes, partitions, groups
+            FROM queen._workload_queues(v_tenant)
         ), measured AS MATERIALIZED (
             SELECT m.*, queen._bucket(m.bucket_time, v_minutes) AS at
             FROM queen._queue_minutes(queen._bucket(v_from, 1), v_to) m
             JOIN tenant_queue q ON q.id = m.queue_id
         ), used AS (
-            SELECT m.queue_id,
-                sum(m.push_request_count + m.pop_count + m.pop_empty_count + m.ack_request_count + m.transaction_count)
-                    > 0 AS touched,
-                sum(m.push_message_count + m.pop_count) > 0 AS active
+            SELECT m.queue_id, sum(m.push_message_count + m.pop_count) > 0 AS active,
+                sum(m.push_request_count + m.pop_count + m.pop_empty_count + m.ack_request_count + m.transaction_count) > 0 AS touched
             FROM measured m
             GROUP BY 1
         ), axis AS (
             SELECT DISTINCT m.at FROM measured m
         ), member AS MATERIALIZED (
             -- Each queue appears under its grouping key and again in the tenant total.
-            SELECT false AS whole,
+            SELECT false AS is_total,
                 CASE v_group_by WHEN 'namespace' THEN q.namespace WHEN 'task' THEN q.task ELSE q.name END AS key, q.*
             FROM tenant_queue q
             WHERE (p_namespace IS NULL OR q.namespace = p_namespace) AND (p_task IS NULL OR q.task = p_task)
@@ -73,57 +100,57 @@ BEGIN
             UNION ALL
             SELECT true, '', q.* FROM tenant_queue q
         ), pushed AS (
-            SELECT b.key, coalesce(sum(m.push_message_count), 0) AS messages
-            FROM member b
-            LEFT JOIN measured m ON m.queue_id = b.id
-            WHERE NOT b.whole
+            SELECT member.key, coalesce(sum(m.push_message_count), 0) AS messages
+            FROM member
+            LEFT JOIN measured m ON m.queue_id = member.id
+            WHERE NOT member.is_total
             GROUP BY 1
-            ORDER BY 2 DESC, b.key COLLATE "C"
+            ORDER BY 2 DESC, member.key COLLATE "C"
             LIMIT least(greatest(p_max_rows, 1), 1000)
         ), shown AS MATERIALIZED (
-            SELECT b.* FROM member b WHERE b.whole OR b.key IN (SELECT p.key FROM pushed p)
+            SELECT member.* FROM member WHERE member.is_total OR member.key IN (SELECT p.key FROM pushed p)
         ), backlog AS (
             -- The tenant total exists even if there are no queues.
-            SELECT w.whole, w.key, count(b.id) AS queues, min(b.namespace) AS namespace, min(b.task) AS task,
+            SELECT all_rows.is_total, all_rows.key, count(shown.id) AS queues, min(shown.namespace) AS namespace,
+                min(shown.task) AS task,
                 json_build_object(
-                'pending', coalesce(sum(b.pending), 0),
-                'processing', coalesce(sum(b.processing), 0),
-                'deadLetter', coalesce(sum(b.dead), 0),
-                'retainedBytes', coalesce(sum(b.bytes), 0),
-                'partitions', coalesce(sum(b.partitions), 0),
-                'groups', coalesce(sum(b.groups), 0),
-                'queuesWithoutGroup', count(*) FILTER (WHERE b.groups = 0),
-                'pendingWithoutGroup', coalesce(sum(b.pending) FILTER (WHERE b.groups = 0), 0),
-                'queuesTouched', count(*) FILTER (WHERE u.touched),
-                'queuesActive', count(*) FILTER (WHERE u.active)) AS now
-            FROM (SELECT b.whole, b.key FROM shown b UNION SELECT true, '') w
-            LEFT JOIN shown b USING (whole, key)
-            LEFT JOIN used u ON u.queue_id = b.id
+                'pending', coalesce(sum(shown.pending), 0),
+                'processing', coalesce(sum(shown.processing), 0),
+                'deadLetter', coalesce(sum(shown.dead), 0),
+                'retainedBytes', coalesce(sum(shown.bytes), 0),
+                'partitions', coalesce(sum(shown.partitions), 0),
+                'groups', coalesce(sum(shown.groups), 0),
+                'queuesWithoutGroup', count(*) FILTER (WHERE shown.groups = 0),
+                'pendingWithoutGroup', coalesce(sum(shown.pending) FILTER (WHERE shown.groups = 0), 0),
+                'queuesTouched', count(*) FILTER (WHERE used.touched),
+                'queuesActive', count(*) FILTER (WHERE used.active)) AS now
+            FROM (SELECT shown.is_total, shown.key FROM shown UNION SELECT true, '') all_rows
+            LEFT JOIN shown USING (is_total, key)
+            LEFT JOIN used ON used.queue_id = shown.id
             GROUP BY 1, 2
         ), cell AS (
-            SELECT b.whole, b.key, m.at, sum(m.push_message_count) AS pushed, sum(m.pop_count) AS popped,
+            SELECT shown.is_total, shown.key, m.at, sum(m.push_message_count) AS pushed, sum(m.pop_count) AS popped,
                 sum(m.pop_empty_count) AS empty, sum(m.ack_failed_count) AS failed,
-                sum(m.parked_count) / v_minutes AS parked, sum(m.avg_lag_ms * m.lag_count)
-                    / nullif(sum(m.lag_count), 0) AS avg_lag,
-                    max(m.max_lag_ms) FILTER (WHERE m.lag_count > 0) AS max_lag
-            FROM shown b
-            JOIN measured m ON m.queue_id = b.id
+                sum(m.parked_count) / v_minutes AS parked, sum(m.avg_lag_ms * m.lag_count) / nullif(sum(m.lag_count), 0) AS avg_lag,
+                max(m.max_lag_ms) FILTER (WHERE m.lag_count > 0) AS max_lag
+            FROM shown
+            JOIN measured m ON m.queue_id = shown.id
             GROUP BY 1, 2, 3
-        ), line AS (
-            SELECT o.whole, o.key, json_build_object(
-                'push', coalesce(json_agg(c.pushed ORDER BY a.at) FILTER (WHERE a.at IS NOT NULL), '[]'),
-                'pop', coalesce(json_agg(c.popped ORDER BY a.at) FILTER (WHERE a.at IS NOT NULL), '[]'),
-                'popEmpty', coalesce(json_agg(c.empty ORDER BY a.at) FILTER (WHERE a.at IS NOT NULL), '[]'),
-                'ackFailed', coalesce(json_agg(c.failed ORDER BY a.at) FILTER (WHERE a.at IS NOT NULL), '[]'),
-                'parked', coalesce(json_agg(c.parked ORDER BY a.at) FILTER (WHERE a.at IS NOT NULL), '[]'),
-                'avgLagMs', coalesce(json_agg(c.avg_lag ORDER BY a.at) FILTER (WHERE a.at IS NOT NULL), '[]'),
-                'maxLagMs', coalesce(json_agg(c.max_lag ORDER BY a.at) FILTER (WHERE a.at IS NOT NULL), '[]')) AS series
-            FROM backlog o
+        ), series AS (
+            SELECT backlog.is_total, backlog.key, json_build_object(
+                'push', coalesce(json_agg(cell.pushed ORDER BY a.at) FILTER (WHERE a.at IS NOT NULL), '[]'),
+                'pop', coalesce(json_agg(cell.popped ORDER BY a.at) FILTER (WHERE a.at IS NOT NULL), '[]'),
+                'popEmpty', coalesce(json_agg(cell.empty ORDER BY a.at) FILTER (WHERE a.at IS NOT NULL), '[]'),
+                'ackFailed', coalesce(json_agg(cell.failed ORDER BY a.at) FILTER (WHERE a.at IS NOT NULL), '[]'),
+                'parked', coalesce(json_agg(cell.parked ORDER BY a.at) FILTER (WHERE a.at IS NOT NULL), '[]'),
+                'avgLagMs', coalesce(json_agg(cell.avg_lag ORDER BY a.at) FILTER (WHERE a.at IS NOT NULL), '[]'),
+                'maxLagMs', coalesce(json_agg(cell.max_lag ORDER BY a.at) FILTER (WHERE a.at IS NOT NULL), '[]')) AS series
+            FROM backlog
             LEFT JOIN axis a ON true
-            LEFT JOIN cell c ON c.whole = o.whole AND c.key = o.key AND c.at = a.at
+            LEFT JOIN cell ON cell.is_total = backlog.is_total AND cell.key = backlog.key AND cell.at = a.at
             GROUP BY 1, 2
-        ), done AS (
-            SELECT o.whole, o.key, coalesce(sum(m.push_message_count), 0) AS pushed, json_build_object(
+        ), totals AS (
+            SELECT backlog.is_total, backlog.key, coalesce(sum(m.push_message_count), 0) AS pushed, json_build_object(
                 'pushMessages', coalesce(sum(m.push_message_count), 0),
                 'pushRequests', coalesce(sum(m.push_request_count), 0),
                 'popMessages', coalesce(sum(m.pop_count), 0),
@@ -138,9 +165,9 @@ BEGIN
                 'parkedAvg', coalesce(sum(m.parked_count), 0) / v_length,
                 'avgLagMs', sum(m.avg_lag_ms * m.lag_count) / nullif(sum(m.lag_count), 0),
                 'maxLagMs', max(m.max_lag_ms) FILTER (WHERE m.lag_count > 0)) AS "window"
-            FROM backlog o
-            LEFT JOIN shown b USING (whole, key)
-            LEFT JOIN measured m ON m.queue_id = b.id
+            FROM backlog
+            LEFT JOIN shown USING (is_total, key)
+            LEFT JOIN measured m ON m.queue_id = shown.id
             GROUP BY 1, 2
         )
         SELECT json_build_object(
@@ -148,18 +175,14 @@ BEGIN
             'bucketMinutes', v_minutes,
             'groupBy', v_group_by,
             'buckets', coalesce((SELECT json_agg(queen._utc_ms(a.at) ORDER BY a.at) FROM axis a), '[]'),
-            'rows', coalesce(json_agg(
-                CASE WHEN v_group_by = 'queue'
-                    THEN json_build_object('key', o.key, 'queues', o.queues, 'namespace', o.namespace, 'task', o.task,
-                    'window', d."window", 'series', l.series, 'now', o.now)
-                ELSE json_build_object('key', o.key, 'queues', o.queues, 'window', d."window", 'series', l.series,
-                    'now', o.now) END
-                ORDER BY d.pushed DESC, o.key COLLATE "C") FILTER (WHERE NOT o.whole), '[]'),
-            'tenant', (json_agg(json_build_object('queues', o.queues, 'window', d."window", 'series', l.series,
-                'now', o.now)) FILTER (WHERE o.whole)) -> 0)
-        FROM backlog o
-        JOIN line l USING (whole, key)
-        JOIN done d USING (whole, key));
+            'rows', coalesce(json_agg(queen._workload_row(v_group_by, backlog.key, backlog.queues, backlog.namespace,
+                    backlog.task, totals."window", series.series, backlog.now)
+                ORDER BY totals.pushed DESC, backlog.key COLLATE "C") FILTER (WHERE NOT backlog.is_total), '[]'),
+            'tenant', (json_agg(json_build_object('queues', backlog.queues, 'window', totals."window", 'series', series.series,
+                'now', backlog.now)) FILTER (WHERE backlog.is_total)) -> 0)
+        FROM backlog
+        JOIN series USING (is_total, key)
+        JOIN totals USING (is_total, key));
 END $$;
 COMMENT ON FUNCTION queen.get_workload_v1(timestamptz, timestamptz, text, text, text, text, uuid, integer) IS
 'Returns activity over a time range and the current backlog, by namespace, task or queue and for the whole tenant. '

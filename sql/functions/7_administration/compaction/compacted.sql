@@ -27,7 +27,7 @@ CREATE OR REPLACE FUNCTION queen._compacted(
 )
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r record;
+    r_segment record;
     v_bases bigint[] := '{}'::bigint[];
     v_bytes bigint := 0;
     v_frames bigint := 0;
@@ -41,7 +41,7 @@ BEGIN
     more := false;
     -- Visit only dirty segments below compacted_to, and every segment above it. A loop, so that it can stop at the
     -- limits.
-    FOR r IN
+    FOR r_segment IN
         (SELECT s.base_offset, s.end_offset, s.frames, s.bytes, true AS again,
                 d.obsolete OR d.created_at < coalesce(p_expire_before, 'infinity') AS due
          FROM queen.log_dirty d
@@ -66,22 +66,42 @@ BEGIN
             EXIT;
         END IF;
         examined := examined + 1;
-        IF r.due THEN
-            v_bases := v_bases || r.base_offset;
-            v_frames := v_frames + r.frames;
-            v_bytes := v_bytes + r.bytes;
+        IF r_segment.due THEN
+            v_bases := v_bases || r_segment.base_offset;
+            v_frames := v_frames + r_segment.frames;
+            v_bytes := v_bytes + r_segment.bytes;
         ELSE
-            untouched := untouched + r.frames;
+            untouched := untouched + r_segment.frames;
         END IF;
-        IF NOT r.again THEN
-            examined_to := r.end_offset + 1;
+        IF NOT r_segment.again THEN
+            examined_to := r_segment.end_offset + 1;
         END IF;
     END LOOP;
     IF v_bases = '{}' THEN
         RETURN;
     END IF;
     v_needed := queen._needed_tombstones(r_at.partition_id, v_bases, v_siblings, coalesce(p_expire_before, 'infinity'));
+    segments := queen._rebuild_segments(r_at.partition_id, v_bases, v_needed, coalesce(p_expire_before, 'infinity'));
+END $$;
 
+/*
+ * Returns the compacted form of the segments that begin at p_bases. p_needed has the offsets of the tombstones that must
+ * stay. A frame is dropped if it is
+ *
+ *   gone:   marked as superseded in the segment's bitmap in log_dirty, or without a bitmap (unsure), older than the newest
+ *           frame of its key in log_keys; or
+ *   buried: the newest frame of its key, and a tombstone (dead) from before p_expire_before.
+ */
+CREATE OR REPLACE FUNCTION queen._rebuild_segments(
+    p_partition_id uuid,
+    p_bases bigint[],
+    p_needed bigint[],
+    p_expire_before timestamptz
+) RETURNS queen.compacted_segment[]
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_segments queen.compacted_segment[];
+BEGIN
     SELECT array_agg(ROW(segment.base_offset, segment.end_offset, segment.frames, segment.bytes, rebuilt.frames,
         rebuilt.bytes, coalesce(rebuilt.payloads, '{}'),
         CASE WHEN segment.transaction_ids IS NOT NULL THEN queen._unless_all_null(rebuilt.txns) END,
@@ -90,11 +110,11 @@ BEGIN
         CASE WHEN segment.producer_subs IS NOT NULL THEN queen._unless_all_null(rebuilt.subs) END,
         coalesce(rebuilt.offsets, '{}'), rebuilt.buried, rebuilt.buried_at, rebuilt.tombstones, dirty.gone,
         queen._unless_all_null(rebuilt.headers))::queen.compacted_segment ORDER BY segment.base_offset)
-    INTO segments
-    FROM unnest(v_bases) chosen (base)
-    JOIN queen.log_segments segment ON segment.partition_id = r_at.partition_id AND segment.base_offset = chosen.base
+    INTO r_segments
+    FROM unnest(p_bases) chosen (base)
+    JOIN queen.log_segments segment ON segment.partition_id = p_partition_id AND segment.base_offset = chosen.base
     LEFT JOIN LATERAL (
-        SELECT x.gone FROM queen.log_dirty x WHERE x.partition_id = r_at.partition_id AND x.base_offset = chosen.base LIMIT 1
+        SELECT x.gone FROM queen.log_dirty x WHERE x.partition_id = p_partition_id AND x.base_offset = chosen.base LIMIT 1
     ) dirty ON true
     CROSS JOIN LATERAL (
         SELECT count(*) AS slots, count(frame.payload) AS whole,
@@ -118,28 +138,27 @@ BEGIN
             SELECT marked.*, newest."offset" = marked.at AS latest, burial.buried,
                    NOT (marked.gone OR burial.buried OR marked.unsure AND coalesce(newest."offset" > marked.at, false)) AS kept
             FROM (
-                SELECT unpacked.*, queen._is_tombstone(unpacked.payload) AND unpacked.at NOT IN (SELECT unnest(v_needed)) AS dead,
+                SELECT unpacked.*, queen._is_tombstone(unpacked.payload) AND unpacked.at NOT IN (SELECT unnest(p_needed)) AS dead,
                        dirty.gone IS NULL AS unsure,
                        dirty.gone IS NOT NULL AND get_bit(dirty.gone, (unpacked.at - segment.base_offset)::integer) = 1 AS gone
                 FROM (
                     SELECT u.payload, u.txn, u.key, u.trace, u.sub, u.headers,
                            coalesce(u.off, segment.base_offset + u.ord - 1) AS at
                     FROM unnest(segment.payloads, segment.transaction_ids, segment.keys, segment.trace_ids,
-                        segment.producer_subs, segment.headers,
-                        segment.offsets) WITH ORDINALITY u (payload, txn, key, trace, sub, headers, off, ord)
+                        segment.producer_subs, segment.headers, segment.offsets)
+                        WITH ORDINALITY u (payload, txn, key, trace, sub, headers, off, ord)
                 ) unpacked
                 OFFSET 0
             ) marked
             LEFT JOIN LATERAL (
                 SELECT l."offset" FROM queen.log_keys l
-                WHERE l.partition_id = r_at.partition_id AND l.key = marked.key
+                WHERE l.partition_id = p_partition_id AND l.key = marked.key
                   AND (marked.unsure OR marked.dead AND NOT marked.gone)
                 LIMIT 1
             ) newest ON true
             CROSS JOIN LATERAL (
                 SELECT coalesce(newest."offset" = marked.at AND marked.dead
-                    AND segment.created_at < coalesce(p_expire_before, 'infinity'),
-                    false) AS buried
+                    AND segment.created_at < p_expire_before, false) AS buried
             ) burial
             OFFSET 0 -- evaluate once, not once per aggregate
         ) frame
@@ -147,4 +166,5 @@ BEGIN
     -- Skip corrupt segments.
     WHERE rebuilt.slots = segment.frames AND rebuilt.whole = segment.frames
       AND (segment.offsets IS NULL OR cardinality(segment.offsets) = segment.frames);
+    RETURN r_segments;
 END $$;
