@@ -20,17 +20,19 @@ BEGIN
     PERFORM queen._check_lengths('p_topics', queen._list_length(p_topics), queen._list_length(p_partitions),
         queen._list_length(p_timestamps));
     RETURN QUERY
-    SELECT coalesce(CASE WHEN asked.ms = -1 THEN head.head_offset + 1 WHEN asked.ms IN (-2, -4) THEN head.log_start END,
-        by_time.at, -1),
-           coalesce(by_time.ms, -1), coalesce(details.error, CASE WHEN asked.ms < -5 THEN 'UNSUPPORTED_VERSION' END),
-           details.message
+    SELECT
+        coalesce(CASE WHEN asked.ms = -1 THEN head.head_offset + 1 WHEN asked.ms IN (-2, -4) THEN head.log_start END,
+            by_time.at, -1),
+        coalesce(by_time.ms, -1),
+        coalesce(details.error, CASE WHEN asked.ms < -5 THEN 'UNSUPPORTED_VERSION' END),
+        details.message
     FROM unnest(p_topics, p_partitions, p_timestamps) WITH ORDINALITY asked (topic, partition, ms, ord)
     CROSS JOIN LATERAL queen._topic_partition_details(v_tenant, asked.topic, asked.partition) details
     LEFT JOIN LATERAL (SELECT * FROM queen.partition_head x WHERE x.id = details.partition_id OFFSET 0) head ON true
     LEFT JOIN LATERAL queen._first_record_since(head.id, head.log_start, head.head_offset, details.append_times, CASE
         WHEN asked.ms >= 0 THEN asked.ms
-        WHEN asked.ms = -3 THEN queen._max_record_time(head.id, head.log_start, head.head_offset,
-            details.append_times) END) by_time ON true
+        WHEN asked.ms = -3 THEN queen._max_record_time(head.id, head.log_start, head.head_offset, details.append_times)
+    END) by_time ON true
     ORDER BY asked.ord;
 END $$;
 COMMENT ON FUNCTION queen.log_list_topic_offsets_v1(text[], integer[], bigint[], uuid) IS

@@ -75,11 +75,12 @@ BEGIN
         SELECT x.*, count(*) OVER (PARTITION BY x.queue_id)::integer AS size FROM queen.kafka_assignments x
         WHERE x.group_id = r_group.id AND x.queue_id = ANY (pool.queue_ids)
     ) assignment
-    CROSS JOIN LATERAL (SELECT assignment.size / cardinality(pool.member_ids),
-        assignment.size % cardinality(pool.member_ids)) division (share, extra)
     CROSS JOIN LATERAL (
-        SELECT pool.member_ids[1 + CASE WHEN assignment.partition < division.extra * (division.share + 1)
-            THEN assignment.partition / (division.share + 1)
+        SELECT assignment.size / cardinality(pool.member_ids), assignment.size % cardinality(pool.member_ids)
+    ) division (share, extra)
+    CROSS JOIN LATERAL (
+        SELECT pool.member_ids[1 + CASE
+            WHEN assignment.partition < division.extra * (division.share + 1) THEN assignment.partition / (division.share + 1)
             ELSE (assignment.partition - division.extra) / division.share END]
     ) chosen (target)
     WHERE chosen.target IS DISTINCT FROM assignment.target

@@ -14,11 +14,12 @@ BEGIN
         SELECT status.*
         FROM unnest(p_runs) WITH ORDINALITY run
         CROSS JOIN LATERAL (
-            SELECT (SELECT x.log_start FROM queen.log_partitions x
-                WHERE x.id = run.partition_id AND run.state = 'dead_letter') AS log_start, (
-                SELECT x FROM queen.log_consumers x
-                WHERE x.partition_id = run.partition_id AND x.consumer_group = run.consumer_group
-                    AND run.state NOT IN ('completed', 'dead_letter')) AS cursor
+            SELECT
+                (SELECT x.log_start FROM queen.log_partitions x
+                 WHERE x.id = run.partition_id AND run.state = 'dead_letter') AS log_start,
+                (SELECT x FROM queen.log_consumers x
+                 WHERE x.partition_id = run.partition_id AND x.consumer_group = run.consumer_group
+                   AND run.state NOT IN ('completed', 'dead_letter')) AS cursor
             OFFSET 0) progress
         CROSS JOIN LATERAL queen._each_offset(run.offsets) each_job
         CROSS JOIN LATERAL (
@@ -28,8 +29,9 @@ BEGIN
             WHERE run.state IN ('pending', 'running', 'retrying')
             UNION ALL
             SELECT outcome.attempts, outcome.last_error, NULL, outcome.started_at, outcome.finished_at, outcome.worker
-            FROM (SELECT) one LEFT JOIN queen._job_outcome_at(run.partition_id, run.consumer_group,
-                each_job.at) outcome ON true WHERE run.state = 'completed'
+            FROM (SELECT) one
+            LEFT JOIN queen._job_outcome_at(run.partition_id, run.consumer_group, each_job.at) outcome ON true
+            WHERE run.state = 'completed'
             UNION ALL
             SELECT failed.attempts, failed.last_error, NULL, failed.started_at, failed.finished_at, failed.worker
             FROM queen._failed_job(run.partition_id, run.consumer_group, each_job.at, progress.log_start) failed
@@ -144,8 +146,9 @@ BEGIN
                 SELECT true FROM (VALUES ('output/'), ('awaited/')) prefixes (prefix), LATERAL (
                     SELECT FROM queen.kv x
                     WHERE x.tenant_id = p_tenant_id AND x.namespace = 'regent.jobs'
-                      AND x.key BETWEEN concat(prefixes.prefix, run.partition_id, '/') AND concat(prefixes.prefix,
-                          run.partition_id, '0') LIMIT 1) any_key
+                      AND x.key BETWEEN concat(prefixes.prefix, run.partition_id, '/')
+                          AND concat(prefixes.prefix, run.partition_id, '0')
+                    LIMIT 1) any_key
                 LIMIT 1) OFFSET 0) lookup (has_outputs)
         CROSS JOIN LATERAL queen._each_offset(run.offsets) job
         LEFT JOIN LATERAL (

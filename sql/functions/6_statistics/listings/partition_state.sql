@@ -24,21 +24,22 @@ LANGUAGE sql STABLE AS $$
         'nextOffset', next_message.at,
         'lag', backlog.pending,
         'oldestPendingAt', queen._utc_ms(backlog.since),
-        'deliveries', queen._deliveries(reported.c, blocking.at),
-        'failures', coalesce((reported.c).batch_retry_count, 0),
-        'leaseExpiresAt', CASE WHEN lease.active THEN queen._utc_ms((reported.c).lease_expires_at) END,
-        'leasedAt', CASE WHEN lease.active THEN queen._utc_ms((reported.c).lease_acquired_at) END,
+        'deliveries', queen._deliveries(reported.cursor, blocking.at),
+        'failures', coalesce((reported.cursor).batch_retry_count, 0),
+        'leaseExpiresAt', CASE WHEN lease.active THEN queen._utc_ms((reported.cursor).lease_expires_at) END,
+        'leasedAt', CASE WHEN lease.active THEN queen._utc_ms((reported.cursor).lease_acquired_at) END,
         'processing', coalesce((progress.open).processing, 0) + CASE
-            WHEN (progress.c).lease_expires_at > statement_timestamp() THEN
-            queen._leased(head.id, head.log_start, head.head_offset, head.removed_frames, (progress.c).committed,
-                (progress.c).batch_end) ELSE 0 END,
-        'retryAt', CASE WHEN (reported.c).retry_at > statement_timestamp() THEN queen._utc_ms((reported.c).retry_at) END,
+            WHEN (progress.cursor).lease_expires_at > statement_timestamp()
+            THEN queen._leased(head.id, head.log_start, head.head_offset, head.removed_frames, (progress.cursor).committed,
+                (progress.cursor).batch_end)
+            ELSE 0 END,
+        'retryAt', CASE WHEN (reported.cursor).retry_at > statement_timestamp() THEN queen._utc_ms((reported.cursor).retry_at) END,
         'pending', backlog.pending,
         'lagSeconds', queen._lag_seconds(backlog.since, statement_timestamp()),
-        'lastError', queen._last_error(reported.c, greatest(slowest.finished_to, head.log_start - 1)),
+        'lastError', queen._last_error(reported.cursor, greatest(slowest.finished_to, head.log_start - 1)),
         'stuck', lease.stuck_reason IS NOT NULL,
         'stuckReason', lease.stuck_reason,
-        'worker', CASE WHEN lease.active THEN (reported.c).worker_name END,
+        'worker', CASE WHEN lease.active THEN (reported.cursor).worker_name END,
         'stuckOffset', CASE WHEN lease.stuck_reason IS NOT NULL THEN blocking.at END,
         'unordered', coalesce((progress.open).pending, 0) > 0 OR (
             SELECT (NOT q.ordered OR q.ordered_at IS NOT NULL)
@@ -51,15 +52,16 @@ LANGUAGE sql STABLE AS $$
         ORDER BY x.finished_to, x.consumer_group COLLATE "C" LIMIT 1
     ) slowest ON true
     LEFT JOIN LATERAL (
-        SELECT k AS c, queen._count_open(head.id, k.consumer_group, k.next_due, statement_timestamp()) AS open
+        SELECT k AS cursor, queen._count_open(head.id, k.consumer_group, k.next_due, statement_timestamp()) AS open
         FROM queen.log_consumers k WHERE k.partition_id = head.id AND k.consumer_group = slowest.consumer_group
         OFFSET 0 -- one key lookup
     ) progress ON true
-    CROSS JOIN LATERAL (SELECT coalesce(queen._reported_cursor(progress.c, progress.open, statement_timestamp()),
-        progress.c) OFFSET 0) reported (c)
     CROSS JOIN LATERAL (
-        SELECT (reported.c).worker_id IS NOT NULL AND (reported.c).lease_expires_at > statement_timestamp() AS active,
-            queen._stuck_reason(reported.c, greatest(slowest.finished_to, head.log_start - 1), statement_timestamp())
+        SELECT coalesce(queen._reported_cursor(progress.cursor, progress.open, statement_timestamp()), progress.cursor) OFFSET 0
+    ) reported (cursor)
+    CROSS JOIN LATERAL (
+        SELECT (reported.cursor).worker_id IS NOT NULL AND (reported.cursor).lease_expires_at > statement_timestamp() AS active,
+            queen._stuck_reason(reported.cursor, greatest(slowest.finished_to, head.log_start - 1), statement_timestamp())
                 AS stuck_reason
     ) lease
     CROSS JOIN LATERAL queen._next_offset(head.id, head.log_start, head.head_offset, slowest.finished_to) next_message (at)

@@ -23,8 +23,8 @@ BEGIN
             SELECT x.queue_id, x.consumer_group, max(x.last_active_at) AS active_at FROM queen.group_activity x GROUP BY 1, 2
         ) activity ON activity.queue_id = stats.queue_id AND activity.consumer_group = stats.consumer_group
         GROUP BY queue.name, stats.consumer_group
-        ORDER BY sum(stats.lag) DESC, queue.name,
-            stats.consumer_group -- as in list_lag_v1, so that both leave out the same groups
+        -- The order of list_lag_v1, so that both leave out the same groups.
+        ORDER BY sum(stats.lag) DESC, queue.name, stats.consumer_group
         LIMIT greatest(p_max_rows, 0)));
 END $$;
 COMMENT ON FUNCTION queen.list_group_activity_v1(integer) IS

@@ -96,11 +96,12 @@ BEGIN
         FROM unnest(r_former) former
         FULL JOIN queen.group_stats latest USING (queue_id, consumer_group)
         JOIN queue ON queue.counted_id = queue_id
-        CROSS JOIN LATERAL (SELECT greatest(former.lag - (v_unfinished -> (queue_id || consumer_group))::bigint,
-            0)) unpassed (jobs)
+        CROSS JOIN LATERAL (
+            SELECT greatest(former.lag - (v_unfinished -> (queue_id || consumer_group))::bigint, 0)
+        ) unpassed (jobs)
         WHERE latest.consumed_per_second > 0 OR latest.lag > 0 AND v_unfinished ? (queue_id || consumer_group)
-           OR (coalesce(former.lag, 0), former.oldest_pending_at) IS DISTINCT FROM (coalesce(latest.lag, 0),
-               latest.oldest_pending_at)
+           OR (coalesce(former.lag, 0), former.oldest_pending_at)
+               IS DISTINCT FROM (coalesce(latest.lag, 0), latest.oldest_pending_at)
     ),
     -- Each step covers the time from start_age to end_age seconds before this refresh.
     step AS MATERIALIZED (

@@ -84,8 +84,8 @@ BEGIN
             greatest(coalesce(group_counts.lag, stats.total_messages) - CASE WHEN reports.workers IS NULL
                 AND coalesce(group_counts.lag, stats.total_messages) BETWEEN 1 AND 1000
                 THEN queen._count_canceled(live.id, task.consumer_group) ELSE 0 END, 0) AS pending,
-            queen._lag_seconds(CASE WHEN group_counts.lag IS NULL THEN stats.oldest_pending_at
-                ELSE group_counts.oldest_pending_at END,
+            queen._lag_seconds(
+                CASE WHEN group_counts.lag IS NULL THEN stats.oldest_pending_at ELSE group_counts.oldest_pending_at END,
                 stats.last_computed_at) AS lag_seconds,
             coalesce(stats.dead_letter_messages, 0) AS dead_letters, stats.last_computed_at AS counted_at
         FROM queen._tasks() task

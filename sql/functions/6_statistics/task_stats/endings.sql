@@ -56,8 +56,9 @@ BEGIN
     SELECT batch.queue_id, endings.ending, sum(endings.jobs)
     FROM queen._task_outcomes(r_rows, '{canceled,skipped}') batch
     CROSS JOIN LATERAL (SELECT x AS part FROM queen.log_partitions x WHERE x.id = batch.partition_id OFFSET 0) parent
-    CROSS JOIN LATERAL (SELECT (u.o).*, u.ended_at
-        FROM (SELECT unnest(batch.outcomes) AS o, unnest(batch.times) AS ended_at) u) outcome
+    CROSS JOIN LATERAL (
+        SELECT (u.outcome).*, u.ended_at FROM (SELECT unnest(batch.outcomes) AS outcome, unnest(batch.times) AS ended_at) u
+    ) outcome
     CROSS JOIN LATERAL (
         SELECT count(*) AS jobs FROM queen.log_cancellations k
         WHERE k.partition_id = batch.partition_id AND k."offset" BETWEEN outcome.first_offset AND outcome.last_offset

@@ -19,9 +19,8 @@ LANGUAGE sql STABLE AS $$
         FROM queen.log_open_messages m
         WHERE c.next_due IS NOT NULL AND m.partition_id = h.id AND m.consumer_group = c.consumer_group AND m."offset" >= h.log_start
         UNION ALL
-        SELECT next_job.at, queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, next_job.at - 1)
-            - later.jobs, later.jobs,
-            judged.state, queen._cursor_error(c, next_job.at, judged.state, p_now), c.last_error_at,
+        SELECT next_job.at, queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, next_job.at - 1) - later.jobs,
+            later.jobs, judged.state, queen._cursor_error(c, next_job.at, judged.state, p_now), c.last_error_at,
             c.batch_retry_count, queen._deliveries(c, next_job.at), c.lease_timed_out, c.stalled_since,
             greatest(c.retry_at, c.lease_expires_at, CASE WHEN judged.state = 'retrying' THEN c.last_error_at END),
             c.lease_acquired_at

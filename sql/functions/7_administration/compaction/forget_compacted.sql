@@ -58,8 +58,12 @@ BEGIN
             FROM unnest(v_groups) group_name, unnest(p_removed) gap, unnest(ARRAY[lower(gap), upper(gap) - 1]) edge,
                 queen._outcome_at(p_partition_id, group_name, edge) outcome
             WHERE outcome.replaced_by BETWEEN outcome.first_offset AND outcome."offset")
-        SELECT p_removed + coalesce(range_agg(queen._just(s.at)), '{}') - coalesce(range_agg(queen._just(s.at)) FILTER (WHERE EXISTS (
-            SELECT FROM unnest(v_groups) g, queen._outcome_at(p_partition_id, g, s.at) o, queen._message_offsets(p_partition_id, g, o.first_offset, 1) m
-            WHERE o.replaced_by = s.at AND m.at <= o."offset")), '{}')
-        FROM shared s);
+        SELECT p_removed + coalesce(range_agg(queen._just(shared.at)), '{}')
+            -- An output stays while one of the jobs that share it is still stored.
+            - coalesce(range_agg(queen._just(shared.at)) FILTER (WHERE EXISTS (
+                SELECT FROM unnest(v_groups) group_name,
+                    queen._outcome_at(p_partition_id, group_name, shared.at) outcome,
+                    queen._message_offsets(p_partition_id, group_name, outcome.first_offset, 1) first_stored
+                WHERE outcome.replaced_by = shared.at AND first_stored.at <= outcome."offset")), '{}')
+        FROM shared);
 END $$;

@@ -83,9 +83,12 @@ BEGIN
              ORDER BY d.base_offset LIMIT p_max_frames + 1)
             UNION
             SELECT newest.base_offset
-            FROM unindexed, LATERAL queen._segment_at(p_partition_id, unindexed.base_offset) segment,
-                unnest(segment.keys) message (key), LATERAL (SELECT x.base_offset FROM queen.log_keys x
-                    WHERE x.partition_id = p_partition_id AND x.key = message.key OFFSET 0) newest
+            FROM unindexed,
+                LATERAL queen._segment_at(p_partition_id, unindexed.base_offset) segment,
+                unnest(segment.keys) message (key),
+                LATERAL (
+                    SELECT x.base_offset FROM queen.log_keys x WHERE x.partition_id = p_partition_id AND x.key = message.key OFFSET 0
+                ) newest
             WHERE unindexed.fits AND p_keyed_to > p_from AND newest.base_offset >= p_from
         ) b
         CROSS JOIN LATERAL queen._segment_at(p_partition_id, b.base_offset) s

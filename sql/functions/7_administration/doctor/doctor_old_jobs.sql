@@ -15,8 +15,9 @@ LANGUAGE sql VOLATILE AS $$
             queen.reference_v1(task_queue.name, job.partition, job.id, job.at)),
         NULL
     FROM queen.queues task_queue
-    CROSS JOIN LATERAL (SELECT clock_timestamp() - make_interval(secs => task_queue.completed_retention_seconds)
-        OFFSET 0) retention (cutoff)
+    CROSS JOIN LATERAL (
+        SELECT clock_timestamp() - make_interval(secs => task_queue.completed_retention_seconds) OFFSET 0
+    ) retention (cutoff)
     CROSS JOIN LATERAL (
         SELECT task_cursor.partition_id, task_cursor.consumer_group, head.name AS partition, unfinished.at,
             queen._id_at(head.id, head.log_start, unfinished.at) AS id, segment.created_at,

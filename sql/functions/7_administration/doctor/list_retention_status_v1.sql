@@ -37,8 +37,9 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
         SELECT queue.retention_seconds > 0 OR queue.completed_retention_seconds > 0 OR queue.retention_bytes > 0
             OR queue.retention_messages > 0 AS windows
     ) configured
-    CROSS JOIN LATERAL (SELECT queue.retention_enabled AND configured.windows
-        AND queue.cleanup_policy <> 'compact' AS rules) applied
+    CROSS JOIN LATERAL (
+        SELECT queue.retention_enabled AND configured.windows AND queue.cleanup_policy <> 'compact' AS rules
+    ) applied
     CROSS JOIN LATERAL (
         SELECT t.*, (
             SELECT p.oldest_live_at FROM queen.log_partitions p WHERE p.queue_id = queue.id AND p.oldest_live_at IS NOT NULL

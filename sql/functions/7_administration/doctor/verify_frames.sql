@@ -36,8 +36,7 @@ LANGUAGE sql STABLE AS $$
                 coalesce(f.txn,
                     left(segment.id_base::text, 31) || lpad(to_hex(x.at - segment.base_offset), 5, '0')) COLLATE "C" AS id
             FROM unnest(segment.payloads, segment.transaction_ids, segment.keys, segment.headers, segment.offsets,
-                expected.hashes)
-                WITH ORDINALITY f (payload, txn, key, headers, "offset", hash, ord)
+                expected.hashes) WITH ORDINALITY f (payload, txn, key, headers, "offset", hash, ord)
             CROSS JOIN LATERAL (SELECT coalesce(f."offset", segment.base_offset + f.ord - 1) AS at) x
         ) frame
     ) actual
@@ -46,8 +45,7 @@ LANGUAGE sql STABLE AS $$
             format('%s frames, but %s payloads, %s ids, %s keys, %s trace ids, %s subjects, %s offsets', segment.frames,
                 cardinality(segment.payloads), coalesce(cardinality(segment.transaction_ids), 0),
                 coalesce(cardinality(segment.keys), 0), coalesce(cardinality(segment.trace_ids), 0),
-                coalesce(cardinality(segment.producer_subs), 0),
-                coalesce(cardinality(segment.offsets), 0)) AS finding
+                coalesce(cardinality(segment.producer_subs), 0), coalesce(cardinality(segment.offsets), 0)) AS finding
         WHERE cardinality(segment.payloads) <> segment.frames OR cardinality(segment.transaction_ids) <> segment.frames
             OR cardinality(segment.keys) <> segment.frames
            OR cardinality(segment.trace_ids) <> segment.frames OR cardinality(segment.producer_subs) <> segment.frames
