@@ -41,7 +41,7 @@ LANGUAGE sql STABLE AS $$
         ) frame
     ) actual
     CROSS JOIN LATERAL (
-        SELECT 'T-1 frames' AS check_name, NULL::bigint AS at,
+        SELECT 'segment contents' AS check_name, NULL::bigint AS at,
             format('%s frames, but %s payloads, %s ids, %s keys, %s trace ids, %s subjects, %s offsets', segment.frames,
                 cardinality(segment.payloads), coalesce(cardinality(segment.transaction_ids), 0),
                 coalesce(cardinality(segment.keys), 0), coalesce(cardinality(segment.trace_ids), 0),
@@ -52,7 +52,7 @@ LANGUAGE sql STABLE AS $$
            OR cardinality(segment.offsets) <> segment.frames
            OR actual.bad_offsets
         UNION ALL
-        SELECT 'T-1 frames', NULL, format('%s frames, but %s headers', segment.frames, cardinality(segment.headers))
+        SELECT 'segment contents', NULL, format('%s frames, but %s headers', segment.frames, cardinality(segment.headers))
         WHERE cardinality(segment.headers) <> segment.frames
         UNION ALL
         SELECT 'bytes', NULL, format('%s bytes, but its frames have %s', segment.bytes, actual.bytes)

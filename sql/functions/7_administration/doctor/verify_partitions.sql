@@ -2,7 +2,7 @@
 CREATE OR REPLACE FUNCTION queen._verify_cursors(p_partition_id uuid, p_head bigint)
 RETURNS TABLE (check_name text, "offset" bigint, finding text)
 LANGUAGE sql STABLE AS $$
-    SELECT 'T-5 cursor', c.committed,
+    SELECT 'cursor', c.committed,
         format('group %s: committed %s, batch end %s, holder %s until %s, head %s', c.consumer_group, c.committed,
             coalesce(c.batch_end::text, 'none'), coalesce(c.worker_id, 'nobody'),
             coalesce(c.lease_expires_at::text, 'never'), p_head)
@@ -84,17 +84,17 @@ LANGUAGE sql STABLE AS $$
     SELECT violation.check_name, part.queue, part.name, part.id, violation."offset", violation.finding
     FROM part
     CROSS JOIN LATERAL (
-        SELECT 'T-1 range' AS check_name, part.across AS "offset",
+        SELECT 'segment range' AS check_name, part.across AS "offset",
             format('a segment begins below the log start %s and ends above it', part.log_start) AS finding
         WHERE part.across IS NOT NULL
         UNION ALL
-        (SELECT 'T-1 reclaimed', x.base_offset,
+        (SELECT 'leftover segment', x.base_offset,
             format('a segment below %s, up to where everything was removed', part.reclaimed_to)
         FROM queen.log_segments x
         WHERE x.partition_id = part.id AND x.base_offset < part.reclaimed_to
         ORDER BY x.base_offset LIMIT 1)
         UNION ALL
-        SELECT 'T-9 log start', part.log_start, format('log start %s, but the first segment begins at %s (head %s)',
+        SELECT 'log start', part.log_start, format('log start %s, but the first segment begins at %s (head %s)',
             part.log_start, coalesce(part.first_base::text, 'none'), part.head_offset)
         WHERE part.log_start <> coalesce(part.first_base, part.head_offset + 1)
         UNION ALL
@@ -120,12 +120,12 @@ LANGUAGE sql STABLE AS $$
            OR part.txns_start > part.head_offset + 1
         UNION ALL
         -- Avoid subtracting the two timestamps, because a corrupt one may be infinite.
-        SELECT 'T-10 oldest stamp', part.log_start, format('oldest_live_at %s, but the first segment is of %s',
+        SELECT 'oldest timestamp', part.log_start, format('oldest_live_at %s, but the first segment is of %s',
             coalesce(part.oldest_live_at::text, 'none'), coalesce(part.first_at::text, 'none'))
         WHERE coalesce(part.oldest_live_at NOT BETWEEN part.first_at - interval '1 ms' AND part.first_at + interval '1 ms',
             (part.oldest_live_at IS NULL) <> (part.first_at IS NULL))
         UNION ALL
-        SELECT 'T-10 oldest hash row', part.txns_start, format('oldest_txn_at %s, but the first row is of %s',
+        SELECT 'oldest hash row', part.txns_start, format('oldest_txn_at %s, but the first row is of %s',
             coalesce(part.oldest_txn_at::text, 'none'), coalesce(part.first_txn_at::text, 'none'))
         WHERE coalesce(part.oldest_txn_at NOT BETWEEN part.first_txn_at - interval '1 ms'
             AND part.first_txn_at + interval '1 ms', (part.oldest_txn_at IS NULL) <> (part.first_txn_at IS NULL))

@@ -39,20 +39,20 @@ LANGUAGE sql STABLE AS $$
     SELECT violation.check_name, seg.queue, seg.partition, seg.partition_id, seg.base_offset, violation.finding
     FROM seg
     CROSS JOIN LATERAL (
-        SELECT 'T-1 range' AS check_name, format('%s..%s behind a segment that ends at %s, head %s', seg.base_offset,
+        SELECT 'segment range' AS check_name, format('%s..%s behind a segment that ends at %s, head %s', seg.base_offset,
             seg.end_offset, coalesce(seg.before_end::text, 'none'), seg.head_offset) AS finding
         WHERE seg.end_offset < seg.base_offset OR seg.before_end >= seg.base_offset OR seg.end_offset > seg.head_offset
         UNION ALL
-        SELECT 'T-1 frames',
+        SELECT 'segment contents',
             format('%s frames for %s offsets%s', seg.frames, seg.span, CASE WHEN seg.rewritten THEN ', rewritten' END)
         WHERE seg.frames > seg.span OR seg.frames < 0 OR (NOT seg.rewritten AND seg.frames <> seg.span) OR seg.frames > 1000
             -- _split_segment adds an id of 36 bytes to each frame.
             OR (seg.frames > 1 AND seg.bytes > 1048576 + 36 * seg.frames * (seg.base_offset = seg.log_start)::integer)
         UNION ALL
-        SELECT 'T-2 hole', format('begins at %s, but the segment before it ends at %s', seg.base_offset, seg.before_end)
+        SELECT 'hole', format('begins at %s, but the segment before it ends at %s', seg.base_offset, seg.before_end)
         WHERE seg.before_end < seg.base_offset - 1
         UNION ALL
-        SELECT 'T-4 stamps',
+        SELECT 'timestamps',
             format('stamp %s is not above %s, that of the segment before it', seg.created_at, seg.before_at)
         WHERE seg.before_at >= seg.created_at
         UNION ALL
@@ -71,7 +71,7 @@ LANGUAGE sql STABLE AS $$
            OR substr(seg.id_base::text, 15, 1) <> '7' OR substr(seg.id_base::text, 20, 1) NOT IN ('8', '9', 'a', 'b')
            OR right(seg.id_base::text, 5) <> '00000' OR seg.before_id >= seg.id_base
         UNION ALL
-        SELECT 'T-3 hash row',
+        SELECT 'hash row',
             coalesce(format('hash row %s..%s at %s for a segment %s..%s at %s', hash_row.base_offset, hash_row.end_offset,
                 hash_row.created_at, seg.base_offset, seg.end_offset, seg.created_at), 'no hash row')
         FROM (VALUES (1)) one (n)
@@ -109,11 +109,11 @@ LANGUAGE sql STABLE AS $$
     SELECT violation.check_name, txn.queue, txn.partition, txn.partition_id, txn.base_offset, violation.finding
     FROM txn
     CROSS JOIN LATERAL (
-        SELECT 'T-3 hash row' AS check_name, format('%s..%s with %s hashes behind a row that ends at %s', txn.base_offset,
+        SELECT 'hash row' AS check_name, format('%s..%s with %s hashes behind a row that ends at %s', txn.base_offset,
             txn.end_offset, txn.slots, coalesce(txn.before_end::text, 'none')) AS finding
         WHERE txn.base_offset <> txn.before_end + 1 OR txn.slots <> txn.end_offset - txn.base_offset + 1
         UNION ALL
-        SELECT 'T-3 hash row', 'no segment for the hash row'
+        SELECT 'hash row', 'no segment for the hash row'
         WHERE txn.base_offset >= txn.log_start
           AND NOT EXISTS (SELECT FROM queen.log_segments s
               WHERE s.partition_id = txn.partition_id AND s.base_offset = txn.base_offset AND s.base_offset >= txn.log_start)
