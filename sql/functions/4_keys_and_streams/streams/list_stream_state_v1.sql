@@ -22,7 +22,7 @@ DECLARE
     v_rows json[] := '{}';
     v_bytes bigint := 0;
     v_next text;
-    r record;
+    r_entry record;
 BEGIN
     IF (p_limit BETWEEN 1 AND 1000) IS NOT TRUE THEN
         PERFORM queen._raise('QN400', 'limit must be from 1 to 1000', 'limit');
@@ -31,17 +31,17 @@ BEGIN
     END IF;
     v_queue := queen._stream_source(v_tenant, p_partition_id);
     -- A loop, so that values beyond the size limit are not read.
-    FOR r IN
+    FOR r_entry IN
         SELECT s.key, s.value, s.updated_at FROM queen_streams.state s
         WHERE s.partition_id = p_partition_id AND s.query_id = v_query AND s.key >= coalesce(p_start, '')
         ORDER BY s.key
     LOOP
         IF cardinality(v_rows) = p_limit OR v_bytes > 4194304 THEN
-            v_next := r.key;
+            v_next := r_entry.key;
             EXIT;
         END IF;
-        v_rows := v_rows || json_build_object('key', r.key, 'value', r.value, 'updated_at', r.updated_at);
-        v_bytes := v_bytes + octet_length(r.value::text);
+        v_rows := v_rows || json_build_object('key', r_entry.key, 'value', r_entry.value, 'updated_at', r_entry.updated_at);
+        v_bytes := v_bytes + octet_length(r_entry.value::text);
     END LOOP;
     RETURN json_build_object(
         'queue', v_queue,

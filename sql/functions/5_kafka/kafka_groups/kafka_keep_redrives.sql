@@ -10,30 +10,31 @@ CREATE OR REPLACE FUNCTION queen._kafka_keep_redrives(p_group text, p_partition_
 RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r record;
+    r_passed record;
 BEGIN
     -- A row loop, because almost no partition has such a message ahead of its cursor.
-    FOR r IN
-        SELECT u.id, p.first_offset, least(p.restricted_to, u.next_offset - 1) AS last_offset
-        FROM unnest(p_partition_ids, p_offsets) u (id, next_offset)
+    FOR r_passed IN
+        SELECT sent.id, part.first_offset, least(part.restricted_to, sent.next_offset - 1) AS last_offset
+        FROM unnest(p_partition_ids, p_offsets) sent (id, next_offset)
         CROSS JOIN LATERAL (
             SELECT x.restricted_to, greatest(x.log_start, (
                 SELECT c.committed + 1 FROM queen.log_consumers c
                 WHERE c.partition_id = x.id AND c.consumer_group = p_group)) AS first_offset
-            FROM queen.log_partitions x WHERE x.id = u.id AND x.restricted_to >= x.log_start OFFSET 0
-        ) p
+            FROM queen.log_partitions x WHERE x.id = sent.id AND x.restricted_to >= x.log_start OFFSET 0
+        ) part
     LOOP
-        CONTINUE WHEN r.first_offset > r.last_offset;
-        PERFORM queen._file_dead_letter(r.id, p_group, o.at, '',
+        CONTINUE WHEN r_passed.first_offset > r_passed.last_offset;
+        PERFORM queen._file_dead_letter(r_passed.id, p_group, message.at, '',
             'the Kafka consumers of the group cannot receive a message for one group; redrive it with allGroups', 0)
-        FROM queen.log_segments s
-        CROSS JOIN LATERAL generate_series(greatest(s.base_offset, r.first_offset),
-            least(s.end_offset, r.last_offset)) o (at)
+        FROM queen.log_segments segment
+        CROSS JOIN LATERAL generate_series(greatest(segment.base_offset, r_passed.first_offset),
+            least(segment.end_offset, r_passed.last_offset)) message (at)
         -- The cursor may be inside a segment, which has at most 1,000 messages.
-        WHERE s.partition_id = r.id AND s.base_offset BETWEEN r.first_offset - 999 AND r.last_offset
-          AND s.only_group = p_group AND coalesce(o.at = ANY (s.offsets), s.frames > 0)
+        WHERE segment.partition_id = r_passed.id
+          AND segment.base_offset BETWEEN r_passed.first_offset - 999 AND r_passed.last_offset
+          AND segment.only_group = p_group AND coalesce(message.at = ANY (segment.offsets), segment.frames > 0)
           AND NOT EXISTS (
             SELECT FROM queen.log_dlq d
-            WHERE d.partition_id = r.id AND d.consumer_group = p_group AND d."offset" = o.at);
+            WHERE d.partition_id = r_passed.id AND d.consumer_group = p_group AND d."offset" = message.at);
     END LOOP;
 END $$;

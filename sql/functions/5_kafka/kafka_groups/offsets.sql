@@ -118,33 +118,36 @@ CREATE OR REPLACE FUNCTION queen._kafka_store_cursors(
 ) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r record;
+    r_changed record;
 BEGIN
-    SELECT array_agg(u.id) AS ids, array_agg(n.committed) AS positions, array_agg(n.committed + 1) AS next_offsets,
-        array_agg(nullif(u.next_offset, n.committed + 1)) AS outside, array_agg(coalesce(u.metadata, '')) AS metadata,
-        array_agg(coalesce(g.committed, -1)) AS earlier, bool_or(g.metadata IS NULL) AS may_be_new, array_agg(u.epoch) AS epochs,
-        array_agg(u.id) FILTER (WHERE n.committed < g.committed) AS moved_back
-    INTO r
-    FROM unnest(p_partition_ids, p_offsets, p_metadata, p_leader_epochs) u (id, next_offset, metadata, epoch)
-    LEFT JOIN LATERAL queen._kafka_cursor(u.id, p_group) g ON true
+    SELECT array_agg(sent.id) AS ids, array_agg(target.committed) AS positions, array_agg(target.committed + 1) AS next_offsets,
+        array_agg(nullif(sent.next_offset, target.committed + 1)) AS outside, array_agg(coalesce(sent.metadata, '')) AS metadata,
+        array_agg(coalesce(stored.committed, -1)) AS earlier, bool_or(stored.metadata IS NULL) AS may_be_new,
+        array_agg(sent.epoch) AS epochs, array_agg(sent.id) FILTER (WHERE target.committed < stored.committed) AS moved_back
+    INTO r_changed
+    FROM unnest(p_partition_ids, p_offsets, p_metadata, p_leader_epochs) sent (id, next_offset, metadata, epoch)
+    LEFT JOIN LATERAL queen._kafka_cursor(sent.id, p_group) stored ON true
     CROSS JOIN LATERAL (
-        SELECT CASE WHEN u.next_offset < 0 THEN coalesce(g.committed, -1)
-            ELSE least(u.next_offset - 1, h.head_offset) END AS committed
-        FROM queen.partition_head h WHERE h.id = u.id OFFSET 0
-    ) n
+        SELECT CASE WHEN sent.next_offset < 0 THEN coalesce(stored.committed, -1)
+            ELSE least(sent.next_offset - 1, h.head_offset) END AS committed
+        FROM queen.partition_head h WHERE h.id = sent.id OFFSET 0
+    ) target
     -- Some clients commit all their partitions every few seconds, whether they have moved or not.
-    WHERE (coalesce(g.outside, g.committed + 1), g.metadata) IS DISTINCT FROM (u.next_offset, coalesce(u.metadata, ''))
-       OR u.epoch IS DISTINCT FROM (SELECT c.kafka_leader_epoch FROM queen.log_consumers c WHERE c.partition_id = u.id AND c.consumer_group = p_group)
-       OR g.outside = n.committed + 1; -- the log has reached it
-    IF r.ids IS NOT NULL THEN
-        PERFORM queen._kafka_keep_redrives(p_group, r.ids, r.next_offsets);
-        PERFORM queen._create_cursors(p_group, r.ids, r.earlier) WHERE r.may_be_new;
-        PERFORM queen._move_cursors(p_group, r.ids, r.positions, r.metadata, r.outside, r.epochs);
+    WHERE (coalesce(stored.outside, stored.committed + 1), stored.metadata) IS DISTINCT FROM (sent.next_offset,
+        coalesce(sent.metadata, ''))
+       OR sent.epoch IS DISTINCT FROM (SELECT c.kafka_leader_epoch FROM queen.log_consumers c
+           WHERE c.partition_id = sent.id AND c.consumer_group = p_group)
+       OR stored.outside = target.committed + 1; -- the log has reached it
+    IF r_changed.ids IS NOT NULL THEN
+        PERFORM queen._kafka_keep_redrives(p_group, r_changed.ids, r_changed.next_offsets);
+        PERFORM queen._create_cursors(p_group, r_changed.ids, r_changed.earlier) WHERE r_changed.may_be_new;
+        PERFORM queen._move_cursors(p_group, r_changed.ids, r_changed.positions, r_changed.metadata, r_changed.outside,
+            r_changed.epochs);
     END IF;
     PERFORM queen._kafka_subscribe(p_group,
         ARRAY(SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = ANY (p_partition_ids)));
     PERFORM queen._kafka_drop_staged_offsets(p_group, p_partition_ids, p_staged_at);
-    IF r.moved_back IS NOT NULL THEN
-        PERFORM queen._kafka_moved_back(p_group, r.moved_back);
+    IF r_changed.moved_back IS NOT NULL THEN
+        PERFORM queen._kafka_moved_back(p_group, r_changed.moved_back);
     END IF;
 END $$;

@@ -43,20 +43,20 @@
 CREATE OR REPLACE FUNCTION queen._kafka_assert(r_group queen.kafka_groups) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r record;
+    r_members record;
 BEGIN
     SELECT count(*) AS members, count(*) FILTER (WHERE m.state = 'joining') AS joining,
            bool_or(m.member_id = r_group.leader) AS has_leader, bool_and(r_group.protocol = ANY (m.protocols)) AS agreed
-    INTO r
+    INTO r_members
     FROM queen.kafka_members m WHERE m.group_id = r_group.id AND m.state <> 'pending';
     ASSERT (r_group.state = 'Empty') = (r_group.deadline IS NULL), 'exactly the empty groups have no deadline';
     ASSERT r_group.assigned_generation <= r_group.generation, 'a future generation has assignments';
     IF r_group.state = 'Empty' THEN
-        ASSERT r.members = 0, 'an empty group has members';
+        ASSERT r_members.members = 0, 'an empty group has members';
     ELSIF r_group.state <> 'PreparingRebalance' THEN
-        ASSERT r.joining = 0, 'a member waits for a rebalance that is not being prepared';
-        ASSERT r.has_leader, 'the leader is not a member';
-        ASSERT r.agreed, 'a member does not support the protocol of its generation';
+        ASSERT r_members.joining = 0, 'a member waits for a rebalance that is not being prepared';
+        ASSERT r_members.has_leader, 'the leader is not a member';
+        ASSERT r_members.agreed, 'a member does not support the protocol of its generation';
         ASSERT (r_group.state = 'Stable') = (r_group.assigned_generation = r_group.generation),
             'exactly the stable groups have assignments for their generation';
     END IF;

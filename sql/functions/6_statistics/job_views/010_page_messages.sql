@@ -70,12 +70,12 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._page_messages(p_tenant_id uuid, p_runs queen._job_run[]) RETURNS queen._job_columns
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    r queen._job_columns;
+    r_columns queen._job_columns;
 BEGIN
     SELECT array_agg(queen._original_id(job.id, queen._job_headers(job.partition_id, job.consumer_group, job.state, job.at))),
         array_agg(job.key), array_agg(job.priority), array_agg(job.created_at),
         array_agg(queen._encode_reference(p_runs[1].queue, job.partition, job.id, job.at, job.deliver_at))
-    INTO r.ids, r.keys, r.priorities, r.enqueued_at, r.refs
+    INTO r_columns.ids, r_columns.keys, r_columns.priorities, r_columns.enqueued_at, r_columns.refs
     FROM (
         SELECT message.at, coalesce(timer.transaction_id, message.id) AS id,
             coalesce(timer.updated_at, message.created_at) AS created_at, placement.*,
@@ -100,7 +100,7 @@ BEGIN
             GROUP BY x.at) message ON true
         ORDER BY run.ordinality, message.at
     ) job;
-    RETURN r;
+    RETURN r_columns;
 END $$;
 
 -- Returns the ids and times of those offsets whose messages are stored. It reads each segment once. The function is inlined.
@@ -123,7 +123,7 @@ $$;
 CREATE OR REPLACE FUNCTION queen._arrival_columns(p_part text, p_queue_id uuid, r_run queen._job_run) RETURNS queen._job_columns
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    r queen._job_columns;
+    r_columns queen._job_columns;
 BEGIN
     SELECT array_agg(queen._django_task(a.payload)) FILTER (WHERE p_part = 'names'),
         array_agg(queen._queryable(a.payload)) FILTER (WHERE p_part = 'payloads'),
@@ -131,7 +131,8 @@ BEGIN
         array_agg(queen._arrival_reference(r_run.queue, a)) FILTER (WHERE p_part = 'messages'),
         array_agg(queen._job_key(a.key)), array_agg(queen._job_priority('Default', a.headers)), array_agg(a.id::text), array_agg(a.enqueued_at),
         array_agg(0), array_agg(CASE WHEN r_run.state = 'canceled' THEN a.canceled_at END)
-    INTO r.names, r.payloads, r.parents, r.refs, r.keys, r.priorities, r.ids, r.enqueued_at, r.attempts, r.finished_at
+    INTO r_columns.names, r_columns.payloads, r_columns.parents, r_columns.refs, r_columns.keys, r_columns.priorities,
+        r_columns.ids, r_columns.enqueued_at, r_columns.attempts, r_columns.finished_at
     FROM queen._arrivals_at(p_queue_id, r_run.offsets) a;
-    RETURN r;
+    RETURN r_columns;
 END $$;

@@ -5,11 +5,11 @@
 CREATE OR REPLACE FUNCTION queen._page_statuses(p_runs queen._job_run[], p_now timestamptz) RETURNS queen._job_columns
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    r queen._job_columns;
+    r_columns queen._job_columns;
 BEGIN
     SELECT array_agg(job.attempts), array_agg(job.last_error), array_agg(job.run_at), array_agg(job.started_at),
         array_agg(job.finished_at), array_agg(job.worker)
-    INTO r.attempts, r.last_errors, r.run_at, r.started_at, r.finished_at, r.workers
+    INTO r_columns.attempts, r_columns.last_errors, r_columns.run_at, r_columns.started_at, r_columns.finished_at, r_columns.workers
     FROM (
         SELECT status.*
         FROM unnest(p_runs) WITH ORDINALITY run
@@ -43,43 +43,45 @@ BEGIN
             OFFSET 0) status
         ORDER BY run.ordinality, each_job.at
     ) job;
-    RETURN r;
+    RETURN r_columns;
 END $$;
 
 -- The same for a page of timers.
 CREATE OR REPLACE FUNCTION queen._timer_statuses(p_tenant_id uuid, p_runs queen._job_run[]) RETURNS queen._job_columns
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    r queen._job_columns;
+    r_columns queen._job_columns;
 BEGIN
     SELECT array_agg(0), array_agg(t.last_error ORDER BY u.ordinality), array_agg(t.fire_at ORDER BY u.ordinality)
-    INTO r.attempts, r.last_errors, r.run_at
+    INTO r_columns.attempts, r_columns.last_errors, r_columns.run_at
     FROM unnest(p_runs) WITH ORDINALITY u LEFT JOIN LATERAL queen._run_timer(p_tenant_id, u.state, u.queue, u.name) t ON true;
-    RETURN r;
+    RETURN r_columns;
 END $$;
 
 -- Returns one row with what a job's open row, or else its cursor, knows about its last attempt. The function is inlined.
-CREATE OR REPLACE FUNCTION queen._job_attempt(c queen.log_consumers, p_offset bigint, p_state text, p_now timestamptz)
+CREATE OR REPLACE FUNCTION queen._job_attempt(r_cursor queen.log_consumers, p_offset bigint, p_state text, p_now timestamptz)
 RETURNS TABLE (attempts integer, last_error text, run_at timestamptz, started_at timestamptz, worker text)
 LANGUAGE sql STABLE AS $$
-    SELECT a.attempts,
-        CASE WHEN a.attempts > 0 AND d.leased_until <= p_now THEN 'the lease expired'
-            WHEN p_offset = d.error_offset OR d.is_shared AND a.attempts > 0 THEN d.last_error END,
-        CASE WHEN p_state = 'retrying' AND d.retry_at > p_now THEN d.retry_at END,
-        CASE WHEN a.attempts > 0 THEN d.leased_at END, CASE WHEN a.attempts > 0 THEN d.worker_name END
+    SELECT counted.attempts,
+        CASE WHEN counted.attempts > 0 AND latest.leased_until <= p_now THEN 'the lease expired'
+            WHEN p_offset = latest.error_offset OR latest.is_shared AND counted.attempts > 0 THEN latest.last_error END,
+        CASE WHEN p_state = 'retrying' AND latest.retry_at > p_now THEN latest.retry_at END,
+        CASE WHEN counted.attempts > 0 THEN latest.leased_at END, CASE WHEN counted.attempts > 0 THEN latest.worker_name END
     FROM (
         SELECT m.attempts, false AS is_shared, m.leased_at, m.worker_name, m.last_error, m."offset" AS error_offset,
             CASE WHEN m.lease_id IS NOT NULL THEN m.due_at END AS leased_until, CASE WHEN m.lease_id IS NULL THEN m.due_at END AS retry_at
         FROM queen.log_open_messages m
-        WHERE c.next_due IS NOT NULL AND p_offset <= c.committed
-          AND m.partition_id = c.partition_id AND m.consumer_group = c.consumer_group AND m."offset" = p_offset
+        WHERE r_cursor.next_due IS NOT NULL AND p_offset <= r_cursor.committed
+          AND m.partition_id = r_cursor.partition_id AND m.consumer_group = r_cursor.consumer_group AND m."offset" = p_offset
         UNION ALL
-        SELECT CASE WHEN p_offset <= c.committed THEN 0 WHEN c.lease_conflated AND p_state <> 'canceled' THEN c.attempt_count
-                ELSE queen._deliveries(c, p_offset) END,
-            c.lease_conflated AND p_state <> 'canceled', c.lease_acquired_at, c.worker_name, c.last_error, c.last_error_offset,
-            c.lease_expires_at, c.retry_at
+        SELECT CASE WHEN p_offset <= r_cursor.committed THEN 0 WHEN r_cursor.lease_conflated AND p_state <> 'canceled'
+            THEN r_cursor.attempt_count
+                ELSE queen._deliveries(r_cursor, p_offset) END,
+            r_cursor.lease_conflated AND p_state <> 'canceled', r_cursor.lease_acquired_at, r_cursor.worker_name,
+            r_cursor.last_error, r_cursor.last_error_offset,
+            r_cursor.lease_expires_at, r_cursor.retry_at
         LIMIT 1
-    ) d, LATERAL (SELECT CASE WHEN p_state = 'pending' THEN 0 ELSE d.attempts END) a (attempts)
+    ) latest, LATERAL (SELECT CASE WHEN p_state = 'pending' THEN 0 ELSE latest.attempts END) counted (attempts)
 $$;
 
 -- Returns what the outcome of a job's run says about this job, or no row. The function is inlined.
@@ -111,23 +113,25 @@ $$;
 
 -- Returns one row for a job that was canceled or skipped, or has expired. The outcome of a job that has replaced it does not
 -- count. The function is inlined.
-CREATE OR REPLACE FUNCTION queen._canceled_job(p_partition_id uuid, p_group text, p_offset bigint, c queen.log_consumers, p_now timestamptz)
+CREATE OR REPLACE FUNCTION queen._canceled_job(p_partition_id uuid, p_group text, p_offset bigint, r_cursor queen.log_consumers, p_now timestamptz)
 RETURNS TABLE (attempts integer, last_error text, started_at timestamptz, finished_at timestamptz, worker text)
 LANGUAGE sql STABLE AS $$
-    SELECT j.attempts, CASE WHEN x.expired THEN queen._expiry_error(j.attempts) ELSE j.last_error END, j.started_at,
-        CASE WHEN x.expired THEN k.expires_at ELSE coalesce(k.canceled_at, j.finished_at) END, j.worker
+    SELECT attempt.attempts,
+        CASE WHEN judged.expired THEN queen._expiry_error(attempt.attempts) ELSE attempt.last_error END, attempt.started_at,
+        CASE WHEN judged.expired THEN marks.expires_at ELSE coalesce(marks.canceled_at, attempt.finished_at) END, attempt.worker
     FROM (
         SELECT min(y.canceled_at) FILTER (WHERE y.consumer_group IN ('', p_group)) AS canceled_at,
             min(y.expires_at) FILTER (WHERE y.consumer_group = queen._expiry_group()) AS expires_at
         FROM queen.log_cancellations y WHERE y.partition_id = p_partition_id AND y."offset" = p_offset
-    ) k, (
+    ) marks, (
         SELECT e.attempts, e.last_error, e.started_at, e.finished_at, e.worker
         FROM queen._job_outcome_at(p_partition_id, p_group, p_offset) e WHERE e.replaced_by IS NULL
         UNION ALL
-        SELECT d.attempts, d.last_error, d.started_at, NULL, d.worker FROM queen._job_attempt(c, p_offset, 'canceled', p_now) d
+        SELECT d.attempts, d.last_error, d.started_at, NULL, d.worker
+        FROM queen._job_attempt(r_cursor, p_offset, 'canceled', p_now) d
         LIMIT 1
-    ) j, LATERAL (SELECT k.expires_at <= coalesce(k.canceled_at, j.finished_at, p_now)
-        AND (j.attempts = 0 OR k.canceled_at = k.expires_at)) x (expired)
+    ) attempt, LATERAL (SELECT marks.expires_at <= coalesce(marks.canceled_at, attempt.finished_at, p_now)
+        AND (attempt.attempts = 0 OR marks.canceled_at = marks.expires_at)) judged (expired)
 $$;
 
 -- Returns the output or the progress of each job of a page, as p_member says.

@@ -13,7 +13,7 @@ CREATE OR REPLACE FUNCTION queen.log_next_job_page_v1(
 LANGUAGE plpgsql STABLE SECURITY DEFINER ROWS 1
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
-    f queen._job_filter := queen._parse_job_filter(queen._tenant(p_tenant_id => NULL),
+    r_filter queen._job_filter := queen._parse_job_filter(queen._tenant(p_tenant_id => NULL),
         jsonb_build_object('queue', p_queue, 'kind', 'task', 'state', p_state, 'excludePostponed', p_state = 'retrying'),
         '{scheduled,pending,running,retrying,dead_letter,canceled,completed}');
     r_from queen._job_run := (queen._parse_job_cursor('jobs', p_after)).start;
@@ -21,17 +21,17 @@ DECLARE
 BEGIN
     IF p_after IS NULL AND p_first_partition IS NOT NULL THEN
         r_from := queen._job_position(CASE WHEN p_state IN ('dead_letter', 'canceled', 'completed') THEN 3 ELSE 2 END, p_queue,
-            (SELECT (queen._job_groups(f, q))[1] FROM queen.queues q
-             WHERE q.id = (SELECT n.id FROM queen._named_queue(f.tenant_id, p_queue) n)));
+            (SELECT (queen._job_groups(r_filter, q))[1] FROM queen.queues q
+             WHERE q.id = (SELECT n.id FROM queen._named_queue(r_filter.tenant_id, p_queue) n)));
         r_from.name := p_first_partition;
     END IF;
-    f.last_partition := p_last_partition;
-    f.as_of := p_as_of;
-    f.purpose := 'list';
-    f.reads_payloads := true;
-    f.max_jobs := 250;
-    f.budget := 10000;
-    v_runs := ARRAY(SELECT s FROM queen._select_jobs(f, r_from) s);
+    r_filter.last_partition := p_last_partition;
+    r_filter.as_of := p_as_of;
+    r_filter.purpose := 'list';
+    r_filter.reads_payloads := true;
+    r_filter.max_jobs := 250;
+    r_filter.budget := 10000;
+    v_runs := ARRAY(SELECT s FROM queen._select_jobs(r_filter, r_from) s);
     IF v_runs[1].name = queen._arrivals_name() AND v_runs[2].partition_id IS NOT NULL THEN
         v_runs[2].state := NULL;
         v_runs[2].jobs := NULL;

@@ -12,7 +12,7 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id => NULL);
     v_queue_id uuid := (SELECT q.id FROM queen._named_queue(v_tenant, p_runs[1].queue) q);
-    r queen._job_columns;
+    r_columns queen._job_columns;
 BEGIN
     -- Every reader may call this function, so the runs need not be those that it was given.
     IF NOT queen._is_list(p_runs) THEN
@@ -28,21 +28,23 @@ BEGIN
     END IF;
     CASE p_part
     WHEN 'names' THEN
-        r.names := ARRAY(SELECT queen._django_task(p.payload) FROM queen._page_payloads(v_tenant, p_runs) p);
+        r_columns.names := ARRAY(SELECT queen._django_task(p.payload) FROM queen._page_payloads(v_tenant, p_runs) p);
     WHEN 'payloads' THEN
-        r.payloads := ARRAY(SELECT queen._queryable(p.payload) FROM queen._page_payloads(v_tenant, p_runs) p);
+        r_columns.payloads := ARRAY(SELECT queen._queryable(p.payload) FROM queen._page_payloads(v_tenant, p_runs) p);
     WHEN 'messages' THEN
-        r := queen._page_messages(v_tenant, p_runs);
+        r_columns := queen._page_messages(v_tenant, p_runs);
     WHEN 'statuses' THEN
-        r := CASE WHEN p_runs[1].state = 'scheduled' THEN queen._timer_statuses(v_tenant, p_runs)
+        r_columns := CASE WHEN p_runs[1].state = 'scheduled' THEN queen._timer_statuses(v_tenant, p_runs)
             ELSE queen._page_statuses(p_runs, p_as_of) END;
     WHEN 'outputs' THEN
-        r.outputs := CASE WHEN p_runs[1].state = 'completed' THEN queen._page_values(v_tenant, p_runs, p_as_of, 'output') END;
+        r_columns.outputs := CASE WHEN p_runs[1].state = 'completed'
+            THEN queen._page_values(v_tenant, p_runs, p_as_of, 'output') END;
     WHEN 'parents' THEN
-        r.parents := ARRAY(SELECT p.parent FROM queen._page_parents(v_tenant, p_runs) p);
+        r_columns.parents := ARRAY(SELECT p.parent FROM queen._page_parents(v_tenant, p_runs) p);
     WHEN 'progress' THEN
-        r.progress := CASE WHEN p_runs[1].state <> 'scheduled' THEN queen._page_values(v_tenant, p_runs, p_as_of, 'progress') END;
+        r_columns.progress := CASE WHEN p_runs[1].state <> 'scheduled'
+            THEN queen._page_values(v_tenant, p_runs, p_as_of, 'progress') END;
     END CASE;
-    RETURN r;
+    RETURN r_columns;
 END $$;
 COMMENT ON FUNCTION queen.log_read_job_page_v1(text, queen._job_run[], timestamptz) IS 'Reads some columns for the view jobs.';

@@ -26,73 +26,77 @@ DECLARE
     v_approximate boolean := EXISTS (SELECT FROM queen._too_large_to_count(ARRAY[r_queue.id]))
         OR NOT v_is_subscribed AND EXISTS (
             SELECT FROM queen.stats s WHERE s.queue_id = r_queue.id AND s.child_count > queen._max_counted_partitions());
-    r record;
+    r_depth record;
     r_stored record;
     r_estimate record;
     v_sampled_ready bigint;
 BEGIN
     SELECT
-        coalesce(sum(b.pending), 0) AS pending,
-        coalesce(sum(b.processing), 0) AS processing,
-        coalesce(sum(b.retrying), 0) AS retrying,
-        coalesce(sum(b.backing_off), 0) AS backing_off,
-        count(*) FILTER (WHERE b.pending > 0) AS partitions_pending,
-        count(*) FILTER (WHERE b.pending > b.processing + b.backing_off) AS partitions_ready,
+        coalesce(sum(part.pending), 0) AS pending,
+        coalesce(sum(part.processing), 0) AS processing,
+        coalesce(sum(part.retrying), 0) AS retrying,
+        coalesce(sum(part.backing_off), 0) AS backing_off,
+        count(*) FILTER (WHERE part.pending > 0) AS partitions_pending,
+        count(*) FILTER (WHERE part.pending > part.processing + part.backing_off) AS partitions_ready,
         coalesce(json_agg(json_build_object(
-            'partition', b.name,
-            'pending', b.pending,
-            'processing', b.processing,
-            'ready', b.pending - b.processing - b.backing_off,
-            'retrying', b.retrying) ORDER BY b.name COLLATE "C") FILTER (WHERE p_list_partitions), '[]') AS partitions
-    INTO r
+            'partition', part.name,
+            'pending', part.pending,
+            'processing', part.processing,
+            'ready', part.pending - part.processing - part.backing_off,
+            'retrying', part.retrying) ORDER BY part.name COLLATE "C") FILTER (WHERE p_list_partitions), '[]') AS partitions
+    INTO r_depth
     FROM (
-        SELECT x.*, least(coalesce(t.retrying, 0), x.pending - x.processing) AS retrying,
-            least(coalesce(t.backing_off, 0), x.pending - x.processing) AS backing_off
+        SELECT backlog.*, least(coalesce(retries.retrying, 0), backlog.pending - backlog.processing) AS retrying,
+            least(coalesce(retries.backing_off, 0), backlog.pending - backlog.processing) AS backing_off
         FROM queen._backlog(r_queue.id, v_group, v_pending_only AND v_is_subscribed,
-            CASE WHEN v_approximate THEN greatest(least(p_max_partitions, 1000, queen._sample_size()), 1) END) x
+            CASE WHEN v_approximate THEN greatest(least(p_max_partitions, 1000, queen._sample_size()), 1) END) backlog
         LEFT JOIN LATERAL (
-            SELECT * FROM queen._count_retrying(x.partition_id, x.queue_id, v_group, x.next_offset, x.head_offset)
-            WHERE x.pending > x.processing AND EXISTS (
+            SELECT * FROM queen._count_retrying(backlog.partition_id, backlog.queue_id, v_group, backlog.next_offset,
+                backlog.head_offset)
+            WHERE backlog.pending > backlog.processing AND EXISTS (
                 SELECT FROM queen.log_consumers k
-                WHERE k.partition_id = x.partition_id AND (k.next_due IS NOT NULL OR k.retry_at > statement_timestamp()
+                WHERE k.partition_id = backlog.partition_id AND (k.next_due IS NOT NULL OR k.retry_at > statement_timestamp()
                     OR greatest(k.attempt_offset, k.attempt_end, k.last_error_offset) > k.committed)
                 OFFSET 0)
             OFFSET 0
-        ) t ON true
-        WHERE x.pending > 0 OR NOT (v_pending_only OR v_approximate)
-    ) b;
+        ) retries ON true
+        WHERE backlog.pending > 0 OR NOT (v_pending_only OR v_approximate)
+    ) part;
     IF v_approximate THEN
         r_stored := queen._stored_depth(r_queue.id, v_group);
         IF queen._has_ranges(r_queue.id) THEN
             r_estimate := queen._estimate_retrying(r_queue.id, r_stored.consumer_group);
         ELSE
-            SELECT round(r.retrying * r_stored.pending / greatest(r.pending, 1))::bigint AS retrying,
-                round(r.backing_off * r_stored.pending / greatest(r.pending, 1))::bigint AS backing_off
+            SELECT round(r_depth.retrying * r_stored.pending / greatest(r_depth.pending, 1))::bigint AS retrying,
+                round(r_depth.backing_off * r_stored.pending / greatest(r_depth.pending, 1))::bigint AS backing_off
             INTO r_estimate;
         END IF;
         -- The sample is current, so no total is lower than its own.
-        v_sampled_ready := r.pending - r.processing - r.backing_off;
-        r.processing := greatest(r.processing, r_stored.processing);
-        r.pending := greatest(r.pending, r_stored.pending, r.processing + r.retrying, r.processing + r.backing_off + v_sampled_ready);
-        r.retrying := greatest(r.retrying, least(r_estimate.retrying, r.pending - r.processing));
-        r.backing_off := greatest(r.backing_off, least(r_estimate.backing_off, r.pending - r.processing - v_sampled_ready));
-        r.partitions_pending := greatest(r.partitions_pending, r_stored.partitions_pending);
-        r.partitions_ready := least(r.partitions_pending, r.pending - r.processing - r.backing_off);
+        v_sampled_ready := r_depth.pending - r_depth.processing - r_depth.backing_off;
+        r_depth.processing := greatest(r_depth.processing, r_stored.processing);
+        r_depth.pending := greatest(r_depth.pending, r_stored.pending, r_depth.processing + r_depth.retrying,
+            r_depth.processing + r_depth.backing_off + v_sampled_ready);
+        r_depth.retrying := greatest(r_depth.retrying, least(r_estimate.retrying, r_depth.pending - r_depth.processing));
+        r_depth.backing_off := greatest(r_depth.backing_off,
+            least(r_estimate.backing_off, r_depth.pending - r_depth.processing - v_sampled_ready));
+        r_depth.partitions_pending := greatest(r_depth.partitions_pending, r_stored.partitions_pending);
+        r_depth.partitions_ready := least(r_depth.partitions_pending, r_depth.pending - r_depth.processing - r_depth.backing_off);
     END IF;
-    r.pending := r.pending + (SELECT a.messages FROM queen._count_arrivals(r_queue.id) a);
+    r_depth.pending := r_depth.pending + (SELECT a.messages FROM queen._count_arrivals(r_queue.id) a);
     RETURN json_build_object(
         'queue', r_queue.name,
         'group', v_group,
-        'pending', r.pending,
-        'processing', r.processing,
-        'ready', r.pending - r.processing - r.backing_off,
-        'partitionsPending', r.partitions_pending,
-        'partitionsReady', r.partitions_ready,
+        'pending', r_depth.pending,
+        'processing', r_depth.processing,
+        'ready', r_depth.pending - r_depth.processing - r_depth.backing_off,
+        'partitionsPending', r_depth.partitions_pending,
+        'partitionsReady', r_depth.partitions_ready,
         'conflation', v_conflation,
-        'effectivePending', CASE WHEN v_conflation THEN r.partitions_pending ELSE r.pending END,
-        'effectiveReady', CASE WHEN v_conflation THEN r.partitions_ready ELSE r.pending - r.processing - r.backing_off END,
-        'partitions', r.partitions,
-        'retrying', r.retrying,
+        'effectivePending', CASE WHEN v_conflation THEN r_depth.partitions_pending ELSE r_depth.pending END,
+        'effectiveReady', CASE WHEN v_conflation THEN r_depth.partitions_ready
+            ELSE r_depth.pending - r_depth.processing - r_depth.backing_off END,
+        'partitions', r_depth.partitions,
+        'retrying', r_depth.retrying,
         'approximate', v_approximate);
 END $$;
 COMMENT ON FUNCTION queen.log_queue_depth_v1(text, text, uuid, integer, boolean) IS

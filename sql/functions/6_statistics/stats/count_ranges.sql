@@ -11,27 +11,29 @@ SET enable_mergejoin = off AS $$
 DECLARE
     r_counted record;
     r_counts queen.queue_count_row;
-    r queen.counted_ranges;
+    r_range queen.counted_ranges;
     v_leases bigint;
 BEGIN
     SELECT * INTO r_counted FROM queen._count_queues(ARRAY[p_queue_id], p_scan => true, p_at => p_at, p_first_id => p_first_id,
         p_next_id => p_next_id);
     r_counts := r_counted.queues[1];
-    r.queue_id := p_queue_id;
-    r.first_id := p_first_id;
-    r.counted_at := p_at;
-    r.subscriptions := queen._hash_subscriptions(p_queue_id);
-    r.counts := jsonb_strip_nulls(to_jsonb(r_counts) - 'queue_id');
+    r_range.queue_id := p_queue_id;
+    r_range.first_id := p_first_id;
+    r_range.counted_at := p_at;
+    r_range.subscriptions := queen._hash_subscriptions(p_queue_id);
+    r_range.counts := jsonb_strip_nulls(to_jsonb(r_counts) - 'queue_id');
     SELECT coalesce(jsonb_agg(jsonb_strip_nulls(to_jsonb(g) - '{queue_id,registered,consumed_per_second}'::text[])), '[]'),
         r_counts.pending + r_counts.open_messages + coalesce(sum(g.lag + g.leases + g.stuck_partitions), 0) = 0,
         r_counts.partitions + r_counts.dead + r_counts.open_messages / 10 + coalesce(sum(g.partitions), 0),
         coalesce(sum(g.leases), 0)
-    INTO r.groups, r.finished, r.size, v_leases
+    INTO r_range.groups, r_range.finished, r_range.size, v_leases
     FROM unnest(r_counted.groups) g WHERE g.partitions + g.lag > 0;
     -- A lease ends without a write.
-    r.row_versions := CASE WHEN NOT r.finished AND v_leases = 0 THEN queen._hash_row_versions(p_first_id, p_next_id) END;
-    r.received_by := CASE WHEN r.finished THEN queen._received_by(p_queue_id, p_first_id, p_next_id, r_counts.total) END;
-    RETURN r;
+    r_range.row_versions := CASE WHEN NOT r_range.finished AND v_leases = 0
+        THEN queen._hash_row_versions(p_first_id, p_next_id) END;
+    r_range.received_by := CASE WHEN r_range.finished
+        THEN queen._received_by(p_queue_id, p_first_id, p_next_id, r_counts.total) END;
+    RETURN r_range;
 END $$;
 
 -- Returns the groups that have received all p_total messages of a finished range, so that each without an outcome is

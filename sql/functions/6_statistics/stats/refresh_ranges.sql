@@ -66,27 +66,28 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._count_ranges_ahead(p_at timestamptz) RETURNS uuid[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r record;
+    r_range record;
     v_waiting uuid[];
 BEGIN
     -- A loop, because it also collects the queues.
-    FOR r IN
-        SELECT y.stored, y.next_id
+    FOR r_range IN
+        SELECT doubtful.stored, doubtful.next_id
         FROM (
-            SELECT x.*, sum((x.stored).size) OVER whole AS total,
-                sum((x.stored).size) OVER (whole ORDER BY x.next_id) - (x.stored).size AS preceding
-            FROM (SELECT DISTINCT c.queue_id FROM queen.counted_ranges c WHERE NOT c.finished) q
-            LEFT JOIN queen.stats s USING (queue_id)
-            CROSS JOIN LATERAL queen._ranges(q.queue_id) x
-            WHERE NOT x.is_current
+            SELECT ranges.*, sum((ranges.stored).size) OVER whole AS total,
+                sum((ranges.stored).size) OVER (whole ORDER BY ranges.next_id) - (ranges.stored).size AS preceding
+            FROM (SELECT DISTINCT c.queue_id FROM queen.counted_ranges c WHERE NOT c.finished) queue
+            LEFT JOIN queen.stats stats USING (queue_id)
+            CROSS JOIN LATERAL queen._ranges(queue.queue_id) ranges
+            WHERE NOT ranges.is_current
               -- Only a range that was finished at its last count has received_by.
-              AND ((x.stored).counted_at IS NULL OR (x.stored).received_by IS NOT NULL AND (x.stored).counted_at <= s.counted_at)
-            WINDOW whole AS (PARTITION BY q.queue_id)
-        ) y
-        WHERE y.total > 200000 AND y.preceding < 200000
+              AND ((ranges.stored).counted_at IS NULL OR (ranges.stored).received_by IS NOT NULL
+                  AND (ranges.stored).counted_at <= stats.counted_at)
+            WINDOW whole AS (PARTITION BY queue.queue_id)
+        ) doubtful
+        WHERE doubtful.total > 200000 AND doubtful.preceding < 200000
     LOOP
-        PERFORM queen._refresh_range(r.stored, r.next_id, p_at, p_max_partitions => 100000);
-        v_waiting := v_waiting || (r.stored).queue_id;
+        PERFORM queen._refresh_range(r_range.stored, r_range.next_id, p_at, p_max_partitions => 100000);
+        v_waiting := v_waiting || (r_range.stored).queue_id;
     END LOOP;
     RETURN v_waiting;
 END $$;
@@ -100,36 +101,37 @@ END $$;
  * Bounds:    the partitions of all queues in the range, with their cursors, open messages and dead letters.
  */
 CREATE OR REPLACE FUNCTION queen._refresh_range(
-    r queen.counted_ranges,
+    r_range queen.counted_ranges,
     p_next_id uuid,
     p_at timestamptz,
     p_max_partitions integer
 ) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_bounds uuid[] := r.first_id || ARRAY(
+    v_bounds uuid[] := r_range.first_id || ARRAY(
         SELECT p.id
         FROM (
             SELECT x.id, row_number() OVER (ORDER BY x.id) - 1 AS preceding, count(*) OVER () AS total
             FROM (
                 SELECT y.id FROM queen.log_partitions y
-                WHERE y.id >= r.first_id AND y.id < p_next_id AND (y.queue_id = r.queue_id) IS TRUE -- not the queue's index
+                WHERE y.id >= r_range.first_id AND y.id < p_next_id
+                  AND (y.queue_id = r_range.queue_id) IS TRUE -- not the queue's index
                 ORDER BY y.id LIMIT p_max_partitions + 1000
             ) x
         ) p
         WHERE p.preceding % 1000 = 0 AND p.preceding BETWEEN 1000 AND p.total - 1000
         ORDER BY p.id);
 BEGIN
-    DELETE FROM queen.counted_ranges c WHERE c.queue_id = r.queue_id AND c.first_id = r.first_id;
+    DELETE FROM queen.counted_ranges c WHERE c.queue_id = r_range.queue_id AND c.first_id = r_range.first_id;
     IF cardinality(v_bounds) > p_max_partitions / 1000 THEN
         INSERT INTO queen.counted_ranges (queue_id, first_id, size)
-        VALUES (r.queue_id, v_bounds[cardinality(v_bounds)], greatest(r.size - p_max_partitions, 1000));
+        VALUES (r_range.queue_id, v_bounds[cardinality(v_bounds)], greatest(r_range.size - p_max_partitions, 1000));
     ELSE
         v_bounds := v_bounds || p_next_id;
     END IF;
     INSERT INTO queen.counted_ranges
     SELECT c.*
     FROM generate_series(2, cardinality(v_bounds)) i
-    CROSS JOIN LATERAL queen._count_range(r.queue_id, v_bounds[i - 1], v_bounds[i], p_at) c
+    CROSS JOIN LATERAL queen._count_range(r_range.queue_id, v_bounds[i - 1], v_bounds[i], p_at) c
     WHERE c.size > 0 OR c.first_id = '00000000-0000-0000-0000-000000000000';
 END $$;

@@ -44,7 +44,7 @@ DECLARE
     r_heads queen.partition_head[];
     r_parts queen._job_counts[];
     r_sum queen._job_counts;
-    r queen.task_counts;
+    r_task queen.task_counts;
     v_factor numeric;
 BEGIN
     IF queen._has_ranges(p_queue_id) THEN
@@ -60,26 +60,28 @@ BEGIN
         sum(c.stuck), sum(c.hung), sum(c.due), min(c.due_at), sum(c.unpassed_canceled), sum(c.unpassed_expired), min(c.changes_at),
         sum(c.uncompleted), sum(c.uncompleted_canceled), bool_or(c.has_more_unfinished), bool_or(c.has_more_uncompleted)
     INTO r_sum FROM unnest(r_parts) c;
-    r := jsonb_populate_record(r, to_jsonb(r_sum));
-    IF r_sum.hung > 0 AND r.due > 0 AND r_sum.hung >= (SELECT c.max_concurrency FROM queen._controls(p_queue_id, p_group) c) THEN
-        r.stuck := greatest(r.stuck, r_sum.hung + r.due);
+    r_task := jsonb_populate_record(r_task, to_jsonb(r_sum));
+    IF r_sum.hung > 0 AND r_task.due > 0 AND r_sum.hung >= (SELECT c.max_concurrency
+        FROM queen._controls(p_queue_id, p_group) c) THEN
+        r_task.stuck := greatest(r_task.stuck, r_sum.hung + r_task.due);
     END IF;
     IF r_sum.has_more_unfinished THEN
-        v_factor := greatest(v_lag::numeric / nullif(r.pending + r.running + r.retrying + r.postponed + r.canceled, 0), 1);
-        r.retrying := r.retrying * v_factor;
-        r.postponed := r.postponed * v_factor;
-        r.failing := r.failing * v_factor;
-        r.due := r.due * v_factor;
-        r.pending := greatest(v_lag - r.running - r.retrying - r.postponed - r.canceled, 0);
+        v_factor := greatest(v_lag::numeric / nullif(r_task.pending + r_task.running + r_task.retrying
+            + r_task.postponed + r_task.canceled, 0), 1);
+        r_task.retrying := r_task.retrying * v_factor;
+        r_task.postponed := r_task.postponed * v_factor;
+        r_task.failing := r_task.failing * v_factor;
+        r_task.due := r_task.due * v_factor;
+        r_task.pending := greatest(v_lag - r_task.running - r_task.retrying - r_task.postponed - r_task.canceled, 0);
     END IF;
-    r.queue_id := p_queue_id;
-    r.canceled := r.canceled + r_sum.uncompleted_canceled;
-    r.completed := greatest(v_total - v_lag - r_sum.uncompleted, 0);
-    r.approximate := r_sum.has_more_unfinished OR r_sum.has_more_uncompleted;
+    r_task.queue_id := p_queue_id;
+    r_task.canceled := r_task.canceled + r_sum.uncompleted_canceled;
+    r_task.completed := greatest(v_total - v_lag - r_sum.uncompleted, 0);
+    r_task.approximate := r_sum.has_more_unfinished OR r_sum.has_more_uncompleted;
     IF v_lag > 0 AND queen._has_functions(p_queue_id) THEN
-        r.functions := queen._count_functions(p_queue_id, p_group, p_at);
+        r_task.functions := queen._count_functions(p_queue_id, p_group, p_at);
     END IF;
-    RETURN r;
+    RETURN r_task;
 END $$;
 
 CREATE OR REPLACE FUNCTION queen._sum_unfinished(c queen.task_counts) RETURNS bigint

@@ -8,48 +8,51 @@
  * Bounds:    30 steps of task_history and 1,000 dead letters, for the task and each of its functions; up to 96 steps
  *            since a job completed; with limits in each partition, the pending partitions.
  */
-CREATE OR REPLACE FUNCTION queen._task_health(c queen.task_counts, p_paused boolean, p_without_worker boolean, p_at timestamptz)
+CREATE OR REPLACE FUNCTION queen._task_health(r_counts queen.task_counts, p_paused boolean, p_without_worker boolean, p_at timestamptz)
 RETURNS queen._health
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     c_late_seconds CONSTANT integer := 300;
     c_number CONSTANT text := 'FM9,999,999,999,990';
-    v_unfinished bigint := queen._sum_unfinished(c);
-    v_failing bigint := queen._failing_jobs(c.queue_id, c.queue_id, c);
-    r_lost record := queen._expiring_jobs(c.queue_id);
+    v_unfinished bigint := queen._sum_unfinished(r_counts);
+    v_failing bigint := queen._failing_jobs(r_counts.queue_id, r_counts.queue_id, r_counts);
+    r_lost record := queen._expiring_jobs(r_counts.queue_id);
     v_deadlocked bigint;
     v_dead_hooks bigint;
     v_is_limited boolean;
     v_held_until timestamptz;
     v_held_keys text;
-    r queen._health;
+    r_health queen._health;
 BEGIN
     SELECT count(*) FILTER (WHERE k.name = ''), count(*) FILTER (WHERE k.name = 'on_cancel') INTO v_deadlocked, v_dead_hooks
-    FROM queen.job_checks k WHERE k.deadlocked_queue_id = c.queue_id;
-    r.delay_seconds := queen._lag_seconds(c.due_at, p_at);
+    FROM queen.job_checks k WHERE k.deadlocked_queue_id = r_counts.queue_id;
+    r_health.delay_seconds := queen._lag_seconds(r_counts.due_at, p_at);
     IF v_failing = 0 THEN
-        SELECT coalesce(sum(queen._failing_jobs(c.queue_id, f.subject_id, f.counts)), 0) INTO v_failing
-        FROM queen._task_functions(c.queue_id, c.functions) f;
+        SELECT coalesce(sum(queen._failing_jobs(r_counts.queue_id, f.subject_id, f.counts)), 0) INTO v_failing
+        FROM queen._task_functions(r_counts.queue_id, r_counts.functions) f;
     END IF;
-    IF queen._has_controls(c.queue_id, c.consumer_group) THEN
-        v_is_limited := CASE WHEN c.due_at <= p_at THEN queen._restriction(c.queue_id, c.consumer_group) = 'limited' END;
-        v_held_until := queen._group_held_until(c.queue_id, c.consumer_group);
+    IF queen._has_controls(r_counts.queue_id, r_counts.consumer_group) THEN
+        v_is_limited := CASE WHEN r_counts.due_at <= p_at
+            THEN queen._restriction(r_counts.queue_id, r_counts.consumer_group) = 'limited' END;
+        v_held_until := queen._group_held_until(r_counts.queue_id, r_counts.consumer_group);
         SELECT CASE held.keys WHEN 1 THEN '1 key is' WHEN 1000 THEN 'at least 1,000 keys are' ELSE held.keys || ' keys are' END || ' on hold'
         INTO v_held_keys
-        FROM queen._count_held_partitions(c.queue_id, c.consumer_group, clock_timestamp()) held (keys) WHERE held.keys > 0;
+        FROM queen._count_held_partitions(r_counts.queue_id, r_counts.consumer_group, clock_timestamp()) held (keys)
+        WHERE held.keys > 0;
     END IF;
     SELECT s.state, s.affected,
         format(s.reason, to_char(s.affected, c_number) || CASE s.affected WHEN 1 THEN ' job is' ELSE ' jobs are' END)
-    INTO r.state, r.affected, r.reason
+    INTO r_health.state, r_health.affected, r_health.reason
     FROM (VALUES
         (1, 'paused', p_paused, 0, NULL),
         (2, 'no_worker', p_without_worker AND v_unfinished > 0, v_unfinished, '%s waiting, and no worker has this task'),
         (3, 'failing', v_failing > 0, v_failing, '%s affected by failures'),
-        (4, 'stuck', c.stuck > 0, c.stuck, '%s held up by a handler that hangs, or by an attempt that is repeated without success'),
+        (4, 'stuck', r_counts.stuck > 0, r_counts.stuck,
+            '%s held up by a handler that hangs, or by an attempt that is repeated without success'),
         (5, 'stuck', v_deadlocked > 0, v_deadlocked, '%s waiting for children that need the key of a job that waits in turn'),
         (6, 'stuck', v_dead_hooks > 0, v_dead_hooks, '%s still canceling, because the job of the hook on_cancel is a dead letter'),
-        (7, 'late', r.delay_seconds > c_late_seconds AND v_is_limited IS NOT TRUE, greatest(c.due, 1),
-            '%s due, with a delay of ' || r.delay_seconds / 60 || ' minutes'),
+        (7, 'late', r_health.delay_seconds > c_late_seconds AND v_is_limited IS NOT TRUE, greatest(r_counts.due, 1),
+            '%s due, with a delay of ' || r_health.delay_seconds / 60 || ' minutes'),
         (8, 'expiring', r_lost.expired + r_lost.deleted > 0, r_lost.expired + r_lost.deleted, concat_ws(', and ',
             to_char(nullif(r_lost.expired, 0), c_number) || CASE r_lost.expired WHEN 1 THEN ' job has' ELSE ' jobs have' END
                 || ' expired without a run',
@@ -64,11 +67,13 @@ BEGIN
     ORDER BY s.precedence
     LIMIT 1;
     -- Attempts that fail slowly or hang reach only a few jobs, but keep the workers from all others.
-    IF r.state IN ('failing', 'stuck') AND r.delay_seconds > c_late_seconds AND v_is_limited IS NOT TRUE AND c.due > r.affected THEN
-        r.affected := c.due;
-        r.reason := format('%s jobs are due, with a delay of %s minutes, and %s', to_char(c.due, c_number), r.delay_seconds / 60, r.reason);
+    IF r_health.state IN ('failing', 'stuck') AND r_health.delay_seconds > c_late_seconds AND v_is_limited IS NOT TRUE
+        AND r_counts.due > r_health.affected THEN
+        r_health.affected := r_counts.due;
+        r_health.reason := format('%s jobs are due, with a delay of %s minutes, and %s', to_char(r_counts.due, c_number),
+            r_health.delay_seconds / 60, r_health.reason);
     END IF;
-    RETURN r;
+    RETURN r_health;
 END $$;
 
 /*
@@ -78,29 +83,29 @@ END $$;
  *
  * Bounds:    30 steps of task_history, and as _failed_in_a_row.
  */
-CREATE OR REPLACE FUNCTION queen._failing_jobs(p_queue_id uuid, p_subject_id uuid, c queen.task_counts) RETURNS bigint
+CREATE OR REPLACE FUNCTION queen._failing_jobs(p_queue_id uuid, p_subject_id uuid, r_counts queen.task_counts) RETURNS bigint
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     c_min_failures CONSTANT integer := 5;
-    r record;
+    r_recent record;
     v_in_a_row bigint := queen._failed_in_a_row(p_queue_id, p_subject_id);
     v_jobs bigint;
 BEGIN
     SELECT coalesce(sum(h.completed), 0) AS completed, coalesce(sum(h.failed), 0) AS failed,
         sum(h.retried + h.failed) FILTER (WHERE h.is_last_minute)
             >= 10 * greatest(sum(h.completed) FILTER (WHERE h.is_last_minute), 1) AS is_outage
-    INTO r
+    INTO r_recent
     FROM (
         SELECT x.*, x.step_at > statement_timestamp() - interval '1 minute' AS is_last_minute FROM queen.task_history x
         WHERE x.subject_id = p_subject_id AND x.step_seconds = 10 AND x.step_at > statement_timestamp() - interval '5 minutes') h;
-    IF r.failed > 0 THEN
-        r.failed := least(r.failed, (
+    IF r_recent.failed > 0 THEN
+        r_recent.failed := least(r_recent.failed, (
             SELECT s.dead_letter_messages FROM queen.stats s, queen.queues q
             WHERE s.queue_id = p_queue_id AND q.id = p_queue_id AND queen._keeps_dead_letters(q)));
     END IF;
-    v_jobs := coalesce(c.failing, 0) + greatest(r.failed, v_in_a_row);
-    RETURN CASE WHEN r.is_outage OR v_in_a_row >= c_min_failures
-        OR (coalesce(c.failures, 0) + r.failed >= c_min_failures OR v_in_a_row > 0) AND v_jobs > r.completed
+    v_jobs := coalesce(r_counts.failing, 0) + greatest(r_recent.failed, v_in_a_row);
+    RETURN CASE WHEN r_recent.is_outage OR v_in_a_row >= c_min_failures
+        OR (coalesce(r_counts.failures, 0) + r_recent.failed >= c_min_failures OR v_in_a_row > 0) AND v_jobs > r_recent.completed
         THEN v_jobs ELSE 0 END;
 END $$;
 
@@ -114,19 +119,19 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._failed_in_a_row(p_queue_id uuid, p_subject_id uuid) RETURNS bigint
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    r record;
+    r_totals record;
 BEGIN
-    SELECT h.failed_since, coalesce(h.completed_at, '-infinity') AS completed_at INTO r FROM queen.task_history h
+    SELECT h.failed_since, coalesce(h.completed_at, '-infinity') AS completed_at INTO r_totals FROM queen.task_history h
     WHERE h.subject_id = p_subject_id AND h.step_seconds = 0 AND (h.failed_since >= 3 OR h.attempts_since >= 5);
     IF NOT FOUND THEN
         RETURN 0;
     END IF;
-    RETURN least(r.failed_since, (
+    RETURN least(r_totals.failed_since, (
         SELECT coalesce(nullif(n.letters, 1000), (SELECT s.dead_letter_messages FROM queen.stats s WHERE s.queue_id = q.id))
         FROM queen.queues q, LATERAL (
             SELECT count(*) FROM (
-                SELECT FROM queen.log_dlq d WHERE d.queue_id BETWEEN q.id AND q.id AND d.failed_at > r.completed_at
-                ORDER BY d.queue_id, d.failed_at LIMIT least(r.failed_since, 1000)) l) n (letters)
+                SELECT FROM queen.log_dlq d WHERE d.queue_id BETWEEN q.id AND q.id AND d.failed_at > r_totals.completed_at
+                ORDER BY d.queue_id, d.failed_at LIMIT least(r_totals.failed_since, 1000)) l) n (letters)
         WHERE q.id = p_queue_id AND queen._keeps_dead_letters(q)));
 END $$;
 

@@ -5,7 +5,7 @@
  *
  * Bounds:    the open messages of the cursor, and as _owed.
  */
-CREATE OR REPLACE FUNCTION queen._unfinished_jobs(h queen.partition_head, c queen.log_consumers, p_now timestamptz)
+CREATE OR REPLACE FUNCTION queen._unfinished_jobs(r_head queen.partition_head, r_cursor queen.log_consumers, p_now timestamptz)
 RETURNS TABLE (at bigint, jobs bigint, behind bigint, state text, error text, failed_at timestamptz, failures integer,
     attempts integer, timed_out boolean, stalled_since timestamptz, due_at timestamptz)
 LANGUAGE sql STABLE AS $$
@@ -17,18 +17,22 @@ LANGUAGE sql STABLE AS $$
             queen._open_error(m, p_now) AS error, m.last_error_at AS failed_at, m.failures, m.attempts,
             m.lease_timed_out AS timed_out, m.stalled_since, m.due_at, m.leased_at
         FROM queen.log_open_messages m
-        WHERE c.next_due IS NOT NULL AND m.partition_id = h.id AND m.consumer_group = c.consumer_group AND m."offset" >= h.log_start
+        WHERE r_cursor.next_due IS NOT NULL AND m.partition_id = r_head.id AND m.consumer_group = r_cursor.consumer_group
+          AND m."offset" >= r_head.log_start
         UNION ALL
-        SELECT next_job.at, queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, next_job.at - 1) - later.jobs,
-            later.jobs, judged.state, queen._cursor_error(c, next_job.at, judged.state, p_now), c.last_error_at,
-            c.batch_retry_count, queen._deliveries(c, next_job.at), c.lease_timed_out, c.stalled_since,
-            greatest(c.retry_at, c.lease_expires_at, CASE WHEN judged.state = 'retrying' THEN c.last_error_at END),
-            c.lease_acquired_at
-        FROM (SELECT greatest(c.committed + 1, h.log_start)) next_job (at),
-            LATERAL (SELECT least(queen._last_tried(c, next_job.at), h.head_offset)) tried (last),
-            LATERAL (SELECT queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, tried.last)) later (jobs),
-            LATERAL (SELECT queen._next_state(c, next_job.at, p_now) OFFSET 0) judged (state)
-        WHERE next_job.at <= h.head_offset
+        SELECT next_job.at, queen._owed(r_head.id, r_head.log_start, r_head.head_offset, r_head.removed_frames,
+            next_job.at - 1) - later.jobs,
+            later.jobs, judged.state, queen._cursor_error(r_cursor, next_job.at, judged.state, p_now), r_cursor.last_error_at,
+            r_cursor.batch_retry_count, queen._deliveries(r_cursor, next_job.at), r_cursor.lease_timed_out, r_cursor.stalled_since,
+            greatest(r_cursor.retry_at, r_cursor.lease_expires_at,
+                CASE WHEN judged.state = 'retrying' THEN r_cursor.last_error_at END),
+            r_cursor.lease_acquired_at
+        FROM (SELECT greatest(r_cursor.committed + 1, r_head.log_start)) next_job (at),
+            LATERAL (SELECT least(queen._last_tried(r_cursor, next_job.at), r_head.head_offset)) tried (last),
+            LATERAL (SELECT queen._owed(r_head.id, r_head.log_start, r_head.head_offset, r_head.removed_frames,
+                tried.last)) later (jobs),
+            LATERAL (SELECT queen._next_state(r_cursor, next_job.at, p_now) OFFSET 0) judged (state)
+        WHERE next_job.at <= r_head.head_offset
         OFFSET 0
     ) job, LATERAL (
         SELECT CASE WHEN job.state = 'retrying' AND queen._is_postponed(job.due_at, job.leased_at, job.failed_at, p_now)

@@ -9,7 +9,7 @@
 CREATE OR REPLACE FUNCTION queen._forget_compacted(p_partition_id uuid, p_offsets int8multirange) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r record;
+    r_gap record;
 BEGIN
     IF NOT EXISTS (
         SELECT FROM queen.log_outcomes x WHERE x.partition_id = p_partition_id
@@ -22,19 +22,20 @@ BEGIN
     END IF;
     PERFORM queen._delete_outputs(array_agg(p_partition_id), array_agg(lower(u)), array_agg(upper(u)), p_group => NULL, p_max => NULL)
     FROM unnest(queen._unneeded_outputs(p_partition_id, p_offsets)) u;
-    FOR r IN SELECT lower(gap) AS first, upper(gap) AS below FROM unnest(p_offsets) gap LOOP
+    FOR r_gap IN SELECT lower(gap) AS first, upper(gap) AS below FROM unnest(p_offsets) gap LOOP
         DELETE FROM queen.log_cancellations d WHERE d.ctid = ANY (ARRAY(
             SELECT x.ctid FROM queen.log_cancellations x
-            WHERE x.partition_id = p_partition_id AND x."offset" >= r.first AND x."offset" < r.below
+            WHERE x.partition_id = p_partition_id AND x."offset" >= r_gap.first AND x."offset" < r_gap.below
               AND NOT queen._job_goes_on(p_partition_id, x."offset")
             FOR UPDATE SKIP LOCKED));
         -- The last run may end behind the gap. A run goes when it has no message left.
         DELETE FROM queen.log_outcomes d WHERE d.ctid = ANY (ARRAY(
             SELECT o.ctid FROM queen.log_consumers c CROSS JOIN LATERAL (
                 SELECT x.ctid FROM queen.log_outcomes x
-                WHERE x.partition_id = p_partition_id AND x.consumer_group = c.consumer_group AND x."offset" >= r.first
-                  AND x."offset" <= coalesce((SELECT y."offset" FROM queen._outcome_at(p_partition_id, c.consumer_group, r.below - 1) y), r.below - 1)
-                  AND (coalesce(x.first_offset, x."offset") >= r.first AND x."offset" < r.below OR (
+                WHERE x.partition_id = p_partition_id AND x.consumer_group = c.consumer_group AND x."offset" >= r_gap.first
+                  AND x."offset" <= coalesce((SELECT y."offset"
+                      FROM queen._outcome_at(p_partition_id, c.consumer_group, r_gap.below - 1) y), r_gap.below - 1)
+                  AND (coalesce(x.first_offset, x."offset") >= r_gap.first AND x."offset" < r_gap.below OR (
                       SELECT m.at > x."offset" FROM queen._message_offsets(p_partition_id, c.consumer_group, coalesce(x.first_offset, x."offset"), 1) m))
                   AND NOT queen._job_goes_on(p_partition_id, x."offset")
                 FOR UPDATE SKIP LOCKED) o

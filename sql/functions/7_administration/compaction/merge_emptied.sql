@@ -54,12 +54,12 @@ RETURNS bigint
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_start bigint := (SELECT p.log_start FROM queen.log_partitions p WHERE p.id = p_partition_id);
-    r record;
+    r_run record;
     v_rows integer := 0;
     v_next bigint;
 BEGIN
     -- A run is either one segment with messages, or all the empty ones after it. Its offsets must fit an integer.
-    FOR r IN
+    FOR r_run IN
         SELECT count(*) AS segments, min(x.base_offset) AS first, max(x.end_offset) AS last,
                sum(x.orig_bytes) AS orig_bytes, max(x.cum_bytes) AS cum_bytes
         FROM (
@@ -74,21 +74,21 @@ BEGIN
         ) x
         GROUP BY x.frames_so_far, x.frames = 0, x.base_offset / 1000000000
     LOOP
-        v_rows := v_rows + r.segments;
-        v_next := greatest(v_next, r.last + 1);
-        CONTINUE WHEN r.segments = 1;
+        v_rows := v_rows + r_run.segments;
+        v_next := greatest(v_next, r_run.last + 1);
+        CONTINUE WHEN r_run.segments = 1;
         DELETE FROM queen.log_segments s
-        WHERE s.partition_id = p_partition_id AND s.base_offset > r.first AND s.base_offset <= r.last;
+        WHERE s.partition_id = p_partition_id AND s.base_offset > r_run.first AND s.base_offset <= r_run.last;
         UPDATE queen.log_segments s
-        SET end_offset = r.last, orig_bytes = r.orig_bytes, cum_bytes = r.cum_bytes,
+        SET end_offset = r_run.last, orig_bytes = r_run.orig_bytes, cum_bytes = r_run.cum_bytes,
             message_ids = NULL, only_group = NULL
-        WHERE s.partition_id = p_partition_id AND s.base_offset = r.first;
+        WHERE s.partition_id = p_partition_id AND s.base_offset = r_run.first;
         DELETE FROM queen.log_dirty d
-        WHERE d.partition_id = p_partition_id AND d.base_offset BETWEEN r.first AND r.last;
+        WHERE d.partition_id = p_partition_id AND d.base_offset BETWEEN r_run.first AND r_run.last;
         -- _prune_times misses the rows that were added when their segments were already empty.
         DELETE FROM queen.log_times t
-        WHERE t.partition_id = p_partition_id AND t.next_offset > r.first AND t.next_offset <= r.last + 1
-          AND t.first_offset >= r.first
+        WHERE t.partition_id = p_partition_id AND t.next_offset > r_run.first AND t.next_offset <= r_run.last + 1
+          AND t.first_offset >= r_run.first
           AND t.next_offset < (SELECT max(x.next_offset) FROM queen.log_times x WHERE x.partition_id = p_partition_id);
     END LOOP;
     RETURN CASE WHEN v_rows = p_max_rows THEN v_next ELSE p_before END;

@@ -19,7 +19,7 @@ DECLARE
     v_max_bytes bigint := 64 * 1024 * 1024;
     v_is_complete boolean := true;
     v_parts queen._compaction_preview[] := '{}';
-    r queen._compaction_preview;
+    r_preview queen._compaction_preview;
     r_part record;
 BEGIN
     -- A loop, because the partitions share the limits.
@@ -33,10 +33,11 @@ BEGIN
     LOOP
         v_is_complete := cardinality(v_parts) < p_max_partitions AND p_max_frames > 0 AND v_max_bytes > 0;
         EXIT WHEN NOT v_is_complete;
-        r := queen._preview_compacted(r_queue, r_part.id, (p_cuts ->> r_part.id::text)::bigint, r_part.keyed_to, p_now, p_max_frames, v_max_bytes);
-        v_parts := array_append(v_parts, r);
-        p_max_frames := p_max_frames - r.frames_read;
-        v_max_bytes := v_max_bytes - r.bytes_read;
+        r_preview := queen._preview_compacted(r_queue, r_part.id, (p_cuts ->> r_part.id::text)::bigint, r_part.keyed_to,
+            p_now, p_max_frames, v_max_bytes);
+        v_parts := array_append(v_parts, r_preview);
+        p_max_frames := p_max_frames - r_preview.frames_read;
+        v_max_bytes := v_max_bytes - r_preview.bytes_read;
     END LOOP;
     RETURN (
         SELECT json_build_object('partitions', count(*) FILTER (WHERE p.messages > 0), 'messages', coalesce(sum(p.messages), 0),
@@ -64,7 +65,7 @@ LANGUAGE plpgsql STABLE AS $$
 DECLARE
     r_limits record := queen._compaction_limits(p_partition_id, r_queue.min_compaction_lag_seconds, r_queue.delete_retention_seconds, p_now);
     v_slowest bigint := (SELECT coalesce(min(g.committed), -1) FROM queen._read_positions(p_partition_id, r_queue.id) g);
-    r queen._compaction_preview;
+    r_preview queen._compaction_preview;
 BEGIN
     p_from := greatest(p_from, r_limits.log_start);
     WITH unindexed AS MATERIALIZED (
@@ -109,7 +110,7 @@ BEGIN
             OFFSET 0 -- evaluate here, to keep payloads out of the sort
         ) f
     )
-    SELECT * INTO r
+    SELECT * INTO r_preview
     FROM (
         SELECT count(*) FILTER (WHERE x.is_due), count(*) FILTER (WHERE x.is_due AND NOT f.is_replaced),
             count(*) FILTER (WHERE x.is_due AND f.at > v_slowest), sum(f.bytes) FILTER (WHERE x.is_due), count(*) FILTER (WHERE NOT x.is_due)
@@ -118,5 +119,5 @@ BEGIN
     ) removed, (
         SELECT coalesce(sum(e.frames), 0), coalesce(sum(e.bytes), 0), bool_or(NOT e.fits) FROM examined e
     ) cost;
-    RETURN r;
+    RETURN r_preview;
 END $$;

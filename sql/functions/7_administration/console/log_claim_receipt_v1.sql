@@ -13,7 +13,7 @@ AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_is_claimed boolean;
-    r queen.console_receipts;
+    r_receipt queen.console_receipts;
 BEGIN
     INSERT INTO queen.console_receipts AS c (tenant_id, dialog_id, step, state)
     VALUES (v_tenant, p_dialog_id, p_step, CASE WHEN p_step = 0 THEN 'running' ELSE 'unknown' END)
@@ -21,14 +21,14 @@ BEGIN
     SET step = p_step, state = 'running', outcome = NULL, updated_at = clock_timestamp()
     WHERE c.step < p_step OR c.step = p_step AND c.state = 'refused';
     v_is_claimed := FOUND;
-    SELECT * INTO r FROM queen.console_receipts c WHERE c.tenant_id = v_tenant AND c.dialog_id = p_dialog_id;
+    SELECT * INTO r_receipt FROM queen.console_receipts c WHERE c.tenant_id = v_tenant AND c.dialog_id = p_dialog_id;
     DELETE FROM queen.console_receipts c WHERE c.ctid = ANY (ARRAY(
         SELECT o.ctid FROM queen.console_receipts o WHERE o.updated_at < now() - interval '168 hours'
         ORDER BY o.updated_at LIMIT 100 FOR UPDATE SKIP LOCKED));
-    RETURN json_build_object('outcome', r.outcome, 'state', CASE
-        WHEN r.state = 'running' AND v_is_claimed THEN 'new'
-        WHEN r.state = 'running' AND r.updated_at < now() - interval '30 seconds' THEN 'unknown'
-        ELSE r.state END);
+    RETURN json_build_object('outcome', r_receipt.outcome, 'state', CASE
+        WHEN r_receipt.state = 'running' AND v_is_claimed THEN 'new'
+        WHEN r_receipt.state = 'running' AND r_receipt.updated_at < now() - interval '30 seconds' THEN 'unknown'
+        ELSE r_receipt.state END);
 END $$;
 COMMENT ON FUNCTION queen.log_claim_receipt_v1(uuid, integer, uuid) IS
 'Tells the web console whether a dialog is submitted for the first time, and otherwise what became of it.';

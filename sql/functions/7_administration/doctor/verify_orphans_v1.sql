@@ -9,13 +9,13 @@ CREATE OR REPLACE FUNCTION queen.verify_orphans_v1() RETURNS SETOF queen.verify_
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
-    r record;
+    r_table record;
 BEGIN
     IF NOT queen._sees_all_tenants() THEN
         PERFORM queen._raise('QN403', 'orphans belong to no tenant: only the owner and queen_server may look for them');
     END IF;
     -- Dynamic SQL runs the same skip scan over the partition ids of each table.
-    FOR r IN
+    FOR r_table IN
         SELECT * FROM (VALUES
             ('log_segments', 'segments'), ('log_txns', 'hash rows'), ('log_consumers', 'cursors'),
             ('log_open_messages', 'open messages'), ('log_dlq', 'dead letters'),
@@ -34,8 +34,8 @@ BEGIN
             SELECT 'orphan', '', '', o.id, NULL::bigint, %2$L
             FROM owner o
             WHERE o.id IS NOT NULL AND NOT EXISTS (SELECT FROM queen.log_partitions p WHERE p.id = o.id)
-            LIMIT 1000$q$, r.name,
-            queen._explain_violation('orphan', r.what || ' of a partition that does not exist'));
+            LIMIT 1000$q$, r_table.name,
+            queen._explain_violation('orphan', r_table.what || ' of a partition that does not exist'));
     END LOOP;
     RETURN QUERY
     SELECT 'orphan', '', p.name, p.id, NULL::bigint,

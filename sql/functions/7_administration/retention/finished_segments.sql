@@ -104,7 +104,7 @@ CREATE OR REPLACE FUNCTION queen._empty_finished(
 ) RETURNS queen.retention_step_row
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r record;
+    r_segment record;
     v_examined_to bigint := greatest(r_part.examined_to, r_part.log_start);
     v_merged_to bigint := greatest(r_part.gaps_merged_to, r_part.log_start);
     v_finished bigint[];
@@ -114,23 +114,24 @@ BEGIN
         RETURN r_out;
     END IF;
     -- A loop, so that it can stop at either limit.
-    FOR r IN
+    FOR r_segment IN
         SELECT s.* FROM queen._may_empty_to(r_part, p_before) u (upto)
         CROSS JOIN LATERAL (SELECT * FROM queen._examine_segments(r_part, u.upto, p_before, p_max_rows) OFFSET 0) s
     LOOP
-        r_out.done := r_out.done AND r.end_offset < v_examined_to AND r.needed_at IS NOT NULL;
-        v_examined_to := greatest(v_examined_to, r.end_offset + 1);
-        IF r.needed_at IS NOT NULL THEN
+        r_out.done := r_out.done AND r_segment.end_offset < v_examined_to AND r_segment.needed_at IS NOT NULL;
+        v_examined_to := greatest(v_examined_to, r_segment.end_offset + 1);
+        IF r_segment.needed_at IS NOT NULL THEN
             -- With a retention of seconds, a job that has waited for days is not examined in every run.
             INSERT INTO queen.log_kept_segments (partition_id, base_offset, needed_at)
-            VALUES (r_part.id, r.base_offset,
-                greatest(r.needed_at, CASE WHEN p_before < clock_timestamp() THEN p_before + least((clock_timestamp() - r.created_at) / 100, '1 hour') END))
+            VALUES (r_part.id, r_segment.base_offset,
+                greatest(r_segment.needed_at, CASE WHEN p_before < clock_timestamp()
+                    THEN p_before + least((clock_timestamp() - r_segment.created_at) / 100, '1 hour') END))
             ON CONFLICT (partition_id, base_offset) DO UPDATE SET needed_at = excluded.needed_at;
         ELSE
-            v_finished := array_append(v_finished, r.base_offset);
+            v_finished := array_append(v_finished, r_segment.base_offset);
             r_out.segments := r_out.segments + 1;
-            r_out.frames := r_out.frames + r.frames;
-            r_out.bytes := r_out.bytes + r.bytes;
+            r_out.frames := r_out.frames + r_segment.frames;
+            r_out.bytes := r_out.bytes + r_segment.bytes;
             EXIT WHEN r_out.segments >= p_max_rows OR r_out.frames >= 10000 OR r_out.bytes >= 16777216;
         END IF;
     END LOOP;

@@ -14,18 +14,19 @@ DECLARE
     v_approximate boolean := EXISTS (SELECT FROM queen._too_large_to_count(ARRAY[r_queue.id]));
     v_jobs jsonb;
     v_state_keys bigint := 0;
-    r record;
+    r_counts record;
 BEGIN
     PERFORM queen._require_no_feed_source(r_queue);
     IF v_approximate THEN
         SELECT s.child_count AS partitions, s.total_messages AS total, s.pending_messages AS pending, s.size_bytes,
             (SELECT count(*) FROM queen._stored_groups(r_queue.id)) AS groups
-        INTO r FROM queen.stats s WHERE s.queue_id = r_queue.id;
+        INTO r_counts FROM queen.stats s WHERE s.queue_id = r_queue.id;
     ELSE
         SELECT q.partitions, q.total, q.pending, q.size_bytes, cardinality(c.groups)::bigint AS groups
-        INTO r FROM queen._current_counts(ARRAY[r_queue.id], statement_timestamp()) c, unnest(c.queues) q;
+        INTO r_counts FROM queen._current_counts(ARRAY[r_queue.id], statement_timestamp()) c, unnest(c.queues) q;
     END IF;
-    SELECT r.total + a.messages, r.pending + a.messages, r.size_bytes + a.bytes INTO r.total, r.pending, r.size_bytes
+    SELECT r_counts.total + a.messages, r_counts.pending + a.messages,
+        r_counts.size_bytes + a.bytes INTO r_counts.total, r_counts.pending, r_counts.size_bytes
     FROM queen._count_arrivals(r_queue.id) a;
     IF r_queue.kind = 'task' THEN
         v_jobs := queen.count_jobs_v1(p_queue, p_group => NULL, p_tenant_id => r_queue.tenant_id);
@@ -37,11 +38,11 @@ BEGIN
     RETURN json_build_object(
         'queue', r_queue.name,
         'isTask', r_queue.kind = 'task' IS TRUE,
-        'partitions', r.partitions,
-        'messages', r.total,
-        'pending', r.pending,
-        'sizeBytes', coalesce(r.size_bytes, 0),
-        'groups', r.groups,
+        'partitions', r_counts.partitions,
+        'messages', r_counts.total,
+        'pending', r_counts.pending,
+        'sizeBytes', coalesce(r_counts.size_bytes, 0),
+        'groups', r_counts.groups,
         'unfinishedJobs', (
             SELECT coalesce(sum(j.value::bigint), 0) FROM jsonb_each(v_jobs) j WHERE j.key IN ('pending', 'running', 'retrying')),
         'deadLetters', (SELECT count(*) FROM queen.log_dlq d WHERE d.queue_id = r_queue.id),

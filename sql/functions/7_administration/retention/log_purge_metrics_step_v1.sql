@@ -21,7 +21,7 @@ DECLARE
     v_before timestamptz := v_now - make_interval(hours => 24 * least(greatest(coalesce(p_days, 90), 1), 100000));
     v_max integer := least(p_max_rows, 10000);
     v_rows integer;
-    r record;
+    r_table record;
 BEGIN
     PERFORM queen._require_whole_server();
     PERFORM queen._require_read_committed();
@@ -29,7 +29,7 @@ BEGIN
         PERFORM queen._raise('QN400', 'p_max_rows must be at least 1', 'p_max_rows');
     END IF;
     r_out.worked := 0;
-    FOR r IN
+    FOR r_table IN
         SELECT * FROM (VALUES
             ('worker_metrics', 'bucket_time'),
             ('queue_lag_metrics', 'bucket_time'),
@@ -46,8 +46,9 @@ BEGIN
         EXECUTE format(
             'DELETE FROM queen.%1$I WHERE ctid = ANY (ARRAY(SELECT ctid FROM queen.%1$I WHERE %2$I '
             '< $1 ORDER BY %2$I LIMIT $2 FOR UPDATE SKIP LOCKED))',
-            r.tab, r.col)
-            USING CASE r.tab WHEN 'queue_size_history' THEN greatest(v_before, v_now - interval '168 hours') ELSE v_before END,
+            r_table.tab, r_table.col)
+            USING CASE r_table.tab WHEN 'queue_size_history' THEN greatest(v_before, v_now - interval '168 hours')
+                ELSE v_before END,
                 v_max - r_out.worked;
         GET DIAGNOSTICS v_rows = ROW_COUNT;
         r_out.worked := r_out.worked + v_rows;

@@ -62,78 +62,80 @@ BEGIN
         SELECT l.id, l.queue_id, l.reclaimed_to < l.log_start AS segments, l.txns_reclaimed_to < l.txns_start AS hashes
         FROM queen.log_partitions l
         WHERE (l.reclaimed_to < l.log_start OR l.txns_reclaimed_to < l.txns_start)
-          AND (l.queue_id IN (SELECT r.queue_id FROM rules r)) IS TRUE -- a join would read all their partitions
+          AND (l.queue_id IN (SELECT rules.queue_id FROM rules)) IS TRUE -- a join would read all their partitions
     ),
     due AS (
-        (SELECT 1 AS phase, u.queue_id, u.id, min(u.oldest) AS oldest
+        (SELECT 1 AS phase, candidate.queue_id, candidate.id, min(candidate.oldest) AS oldest
          FROM (
-            SELECT r.queue_id, p.id, p.oldest_live_at AS oldest, (p.oldest_live_at < r.age_before) IS TRUE AS certain
-            FROM rules r
+            SELECT rules.queue_id, part.id, part.oldest_live_at AS oldest,
+                (part.oldest_live_at < rules.age_before) IS TRUE AS certain
+            FROM rules
             CROSS JOIN LATERAL (
                 SELECT l.id, l.oldest_live_at FROM queen.log_partitions l
-                WHERE l.queue_id = r.queue_id
-                  AND l.oldest_live_at < greatest(r.age_before, CASE WHEN NOT v_resume THEN r.completed_before END)
+                WHERE l.queue_id = rules.queue_id
+                  AND l.oldest_live_at < greatest(rules.age_before, CASE WHEN NOT v_resume THEN rules.completed_before END)
                 ORDER BY l.oldest_live_at
                 LIMIT v_scan_rows
-            ) p
-            WHERE r.age_before IS NOT NULL OR r.completed_before IS NOT NULL AND NOT v_resume
+            ) part
+            WHERE rules.age_before IS NOT NULL OR rules.completed_before IS NOT NULL AND NOT v_resume
             UNION ALL
-            SELECT r.queue_id, o.id, o.oldest_live_at, true
-            FROM rules r
+            SELECT rules.queue_id, over_size.id, over_size.oldest_live_at, true
+            FROM rules
             -- last_write_at is truncated to seconds and can lag by another second.
-            CROSS JOIN LATERAL queen._over_size(r.queue_id, r.max_bytes, r.max_messages,
-                coalesce(p_written_since - interval '3 seconds', '-infinity'), 'infinity') o
-            WHERE NOT v_resume AND (r.max_bytes > 0 OR r.max_messages > 0) AND (o.oldest_live_at >= r.archive_before) IS NOT TRUE
+            CROSS JOIN LATERAL queen._over_size(rules.queue_id, rules.max_bytes, rules.max_messages,
+                coalesce(p_written_since - interval '3 seconds', '-infinity'), 'infinity') over_size
+            WHERE NOT v_resume AND (rules.max_bytes > 0 OR rules.max_messages > 0)
+              AND (over_size.oldest_live_at >= rules.archive_before) IS NOT TRUE
             UNION ALL
             SELECT c.*, false FROM queen._scan_consumed(r_rules, v_max, v_horizon) c WHERE v_resume
             UNION ALL
             SELECT s.*, true FROM queen._scan_sizes(r_rules, v_horizon) s WHERE v_resume
             UNION ALL
             SELECT h.queue_id, h.id, 'epoch', true FROM hidden h WHERE h.segments
-         ) u
-         WHERE NOT EXISTS (SELECT FROM unnest(p_skip) k (id) WHERE k.id = u.id AND NOT u.certain)
-         GROUP BY u.queue_id, u.id
-         ORDER BY bool_or(u.certain) DESC, min(u.oldest)
+         ) candidate
+         WHERE NOT EXISTS (SELECT FROM unnest(p_skip) k (id) WHERE k.id = candidate.id AND NOT candidate.certain)
+         GROUP BY candidate.queue_id, candidate.id
+         ORDER BY bool_or(candidate.certain) DESC, min(candidate.oldest)
          LIMIT v_max)
         UNION ALL
-        (SELECT 2, u.queue_id, u.id, min(u.oldest)
+        (SELECT 2, candidate.queue_id, candidate.id, min(candidate.oldest)
          FROM (
-            SELECT r.queue_id, p.id, p.oldest_txn_at AS oldest
-            FROM rules r
+            SELECT rules.queue_id, part.id, part.oldest_txn_at AS oldest
+            FROM rules
             CROSS JOIN LATERAL (
                 SELECT l.id, l.oldest_txn_at FROM queen.log_partitions l
-                WHERE l.queue_id = r.queue_id AND l.oldest_txn_at < r.hashes_before - v_hash_delay
+                WHERE l.queue_id = rules.queue_id AND l.oldest_txn_at < rules.hashes_before - v_hash_delay
                 ORDER BY l.oldest_txn_at
                 LIMIT v_max
-            ) p
+            ) part
             UNION ALL
             SELECT h.queue_id, h.id, 'epoch' FROM hidden h WHERE h.hashes
-         ) u
-         GROUP BY u.queue_id, u.id
-         ORDER BY min(u.oldest)
+         ) candidate
+         GROUP BY candidate.queue_id, candidate.id
+         ORDER BY min(candidate.oldest)
          LIMIT v_max)
         UNION ALL
-        (SELECT 3, r.queue_id, p.id, p.oldest_live_at
-         FROM rules r
+        (SELECT 3, rules.queue_id, part.id, part.oldest_live_at
+         FROM rules
          CROSS JOIN LATERAL (
             SELECT l.id, l.oldest_live_at FROM queen.log_partitions l
-            WHERE l.queue_id = r.queue_id AND l.oldest_live_at < r.evict_before
+            WHERE l.queue_id = rules.queue_id AND l.oldest_live_at < rules.evict_before
             ORDER BY l.oldest_live_at
             LIMIT v_max
-         ) p
-         WHERE r.evict_before IS NOT NULL
-         ORDER BY p.oldest_live_at
+         ) part
+         WHERE rules.evict_before IS NOT NULL
+         ORDER BY part.oldest_live_at
          LIMIT v_max)
     )
-    SELECT d.phase, r.queue_id, r.queue, d.id,
-           CASE WHEN d.phase = 1 THEN r.age_before END, CASE WHEN d.phase = 1 THEN r.completed_before END,
-           CASE WHEN d.phase = 1 THEN r.max_bytes END, CASE WHEN d.phase = 1 THEN r.max_messages END,
-           CASE WHEN d.phase = 1 THEN r.idle_groups END, CASE WHEN d.phase = 1 THEN r.idle_before END,
-           CASE d.phase WHEN 2 THEN r.hashes_before WHEN 3 THEN r.evict_before END,
-           r.at
-    FROM due d
-    JOIN rules r ON r.queue_id = d.queue_id
-    ORDER BY d.phase, d.oldest;
+    SELECT due.phase, rules.queue_id, rules.queue, due.id,
+           CASE WHEN due.phase = 1 THEN rules.age_before END, CASE WHEN due.phase = 1 THEN rules.completed_before END,
+           CASE WHEN due.phase = 1 THEN rules.max_bytes END, CASE WHEN due.phase = 1 THEN rules.max_messages END,
+           CASE WHEN due.phase = 1 THEN rules.idle_groups END, CASE WHEN due.phase = 1 THEN rules.idle_before END,
+           CASE due.phase WHEN 2 THEN rules.hashes_before WHEN 3 THEN rules.evict_before END,
+           rules.at
+    FROM due
+    JOIN rules ON rules.queue_id = due.queue_id
+    ORDER BY due.phase, due.oldest;
     GET DIAGNOSTICS v_listed = ROW_COUNT;
     IF v_resume AND v_listed >= v_max THEN
         PERFORM queen._store_maintenance_position('retention', p_queue_id => NULL, p_settings => '', p_scanned_to => '-infinity');

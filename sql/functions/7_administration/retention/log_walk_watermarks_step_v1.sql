@@ -18,7 +18,7 @@ AS $$
 DECLARE
     r_out queen.walk_row;
     v_max integer := least(p_max_rows, 5000);
-    r record;
+    r_part record;
 BEGIN
     PERFORM queen._require_whole_server();
     PERFORM queen._require_read_committed();
@@ -28,7 +28,7 @@ BEGIN
     PERFORM queen._reserve_pages() WHERE p_after IS NULL OR p_after = '00000000-0000-0000-0000-000000000000';
     r_out.worked := 0;
     r_out.mended := 0;
-    FOR r IN
+    FOR r_part IN
         SELECT p.id, p.oldest_live_at, p.oldest_txn_at, w.live_at, w.txn_at
         FROM (
             SELECT l.* FROM queen.log_partitions l
@@ -38,9 +38,9 @@ BEGIN
         ORDER BY p.id
     LOOP
         r_out.worked := r_out.worked + 1;
-        r_out.last_id := r.id;
-        IF (r.live_at, r.txn_at) IS DISTINCT FROM (r.oldest_live_at, r.oldest_txn_at) THEN
-            r_out.mended := r_out.mended + queen._repair_watermarks(r.id);
+        r_out.last_id := r_part.id;
+        IF (r_part.live_at, r_part.txn_at) IS DISTINCT FROM (r_part.oldest_live_at, r_part.oldest_txn_at) THEN
+            r_out.mended := r_out.mended + queen._repair_watermarks(r_part.id);
         END IF;
     END LOOP;
     IF r_out.mended > 0 THEN

@@ -25,7 +25,7 @@ SET enable_hashjoin = off
 SET enable_mergejoin = off AS $$
 DECLARE
     r_queue record;
-    r record;
+    r_part record;
     v_wanted integer := p_max_rows;
     v_budget integer := 1000;
     v_queue_wanted integer;
@@ -49,54 +49,58 @@ BEGIN
         v_stopped_at := NULL;
         v_return_to := coalesce(r_queue.return_to, 'infinity');
         -- A loop, so that the scan can stop at either of two limits.
-        FOR r IN
-            SELECT p.id, p.oldest_live_at, c.is_consumed, f.end_offset < p.last_offset OR NOT p.settled AS may_have_more,
-                CASE WHEN c.is_consumed AND r_queue.of_task THEN (
+        FOR r_part IN
+            SELECT part.id, part.oldest_live_at, consumption.is_consumed, first_segment.end_offset < part.last_offset
+                OR NOT part.settled AS may_have_more,
+                CASE WHEN consumption.is_consumed AND r_queue.of_task THEN (
                     SELECT e.at IS NOT NULL
-                    FROM queen._first_recently_ended(p.id, p.log_start, f.end_offset, r_queue.scan_before) e) END AS is_recent
-            FROM queen.log_partitions p
+                    FROM queen._first_recently_ended(part.id, part.log_start, first_segment.end_offset,
+                        r_queue.scan_before) e) END AS is_recent
+            FROM queen.log_partitions part
             LEFT JOIN LATERAL (
-                SELECT s.end_offset FROM queen.log_segments s WHERE s.partition_id = p.id AND s.base_offset >= p.log_start
+                SELECT s.end_offset FROM queen.log_segments s WHERE s.partition_id = part.id AND s.base_offset >= part.log_start
                 ORDER BY s.base_offset LIMIT 1
-            ) f ON true
+            ) first_segment ON true
             CROSS JOIN LATERAL (
                 -- One cursor that is behind saves the lookups of _consumed_to for every group.
                 SELECT CASE WHEN (
                     SELECT true FROM queen.log_consumers k
-                    WHERE k.partition_id = p.id AND k.committed < f.end_offset
+                    WHERE k.partition_id = part.id AND k.committed < first_segment.end_offset
                       AND k.consumer_group <> ALL (coalesce(r_queue.idle_groups, '{}'))
                     LIMIT 1) THEN false
-                    ELSE (SELECT f.end_offset <= u.upto
-                          FROM queen._consumed_to(p.id, r_queue.queue_id, r_queue.idle_groups, r_queue.idle_before,
+                    ELSE (SELECT first_segment.end_offset <= u.upto
+                          FROM queen._consumed_to(part.id, r_queue.queue_id, r_queue.idle_groups, r_queue.idle_before,
                               p_no_lock => true) u) END
                 OFFSET 0
-            ) c (is_consumed)
-            WHERE p.queue_id = r_queue.queue_id AND p.oldest_live_at >= r_queue.scan_from AND p.oldest_live_at < r_queue.scan_before
-            ORDER BY p.oldest_live_at
+            ) consumption (is_consumed)
+            WHERE part.queue_id = r_queue.queue_id AND part.oldest_live_at >= r_queue.scan_from
+              AND part.oldest_live_at < r_queue.scan_before
+            ORDER BY part.oldest_live_at
         LOOP
-            v_consumed := r.is_consumed AND r.is_recent IS NOT TRUE;
+            v_consumed := r_part.is_consumed AND r_part.is_recent IS NOT TRUE;
             -- A job that has ended recently becomes deletable without any activity, so the next round must come back to it.
-            v_return_to := least(v_return_to, CASE WHEN r.is_recent THEN r.oldest_live_at END);
+            v_return_to := least(v_return_to, CASE WHEN r_part.is_recent THEN r_part.oldest_live_at END);
             -- Likewise for the segments behind a first one that must stay.
-            IF v_consumed IS FALSE AND r_queue.may_have_gaps AND r.may_have_more IS TRUE THEN
-                v_consumed := queen._has_segments_to_empty(r.id, r_queue.scan_before);
-                v_return_to := least(v_return_to, CASE WHEN v_consumed IS NOT NULL THEN r.oldest_live_at END);
+            IF v_consumed IS FALSE AND r_queue.may_have_gaps AND r_part.may_have_more IS TRUE THEN
+                v_consumed := queen._has_segments_to_empty(r_part.id, r_queue.scan_before);
+                v_return_to := least(v_return_to, CASE WHEN v_consumed IS NOT NULL THEN r_part.oldest_live_at END);
             END IF;
             -- The position is a time, so it cannot lie between partitions that share one.
-            IF r.oldest_live_at IS DISTINCT FROM v_last AND (v_queue_wanted <= 0 OR v_queue_budget <= 0 AND v_consumed IS NOT TRUE) THEN
-                v_stopped_at := r.oldest_live_at;
+            IF r_part.oldest_live_at IS DISTINCT FROM v_last
+                AND (v_queue_wanted <= 0 OR v_queue_budget <= 0 AND v_consumed IS NOT TRUE) THEN
+                v_stopped_at := r_part.oldest_live_at;
                 EXIT;
             END IF;
-            v_last := r.oldest_live_at;
+            v_last := r_part.oldest_live_at;
             v_queue_budget := v_queue_budget + CASE WHEN v_consumed THEN 1 ELSE -1 END;
             v_budget := v_budget + CASE WHEN v_consumed THEN 1 ELSE -1 END;
             IF v_consumed THEN
                 v_queue_wanted := v_queue_wanted - 1;
                 v_wanted := v_wanted - 1;
-                v_return_to := least(v_return_to, r.oldest_live_at);
+                v_return_to := least(v_return_to, r_part.oldest_live_at);
                 queue_id := r_queue.queue_id;
-                id := r.id;
-                oldest_live_at := r.oldest_live_at;
+                id := r_part.id;
+                oldest_live_at := r_part.oldest_live_at;
                 RETURN NEXT;
             END IF;
         END LOOP;

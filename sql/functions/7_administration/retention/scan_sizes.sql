@@ -17,25 +17,28 @@ SET enable_hashjoin = off
 SET enable_mergejoin = off AS $$
 DECLARE
     r_queue record;
-    r record;
+    r_part record;
     v_before timestamptz;
 BEGIN
     FOR r_queue IN
-        SELECT u.queue_id, u.max_bytes, u.max_messages, u.archive_before, l.settings, s.scanned_to, s.return_to
-        FROM unnest(r_rules) u
-        CROSS JOIN LATERAL (SELECT concat(u.max_bytes, ' ', u.max_messages) AS settings) l
-        CROSS JOIN LATERAL (SELECT * FROM queen._maintenance_position('retention_size', u.queue_id, l.settings) OFFSET 0) s
-        WHERE (u.max_bytes > 0 OR u.max_messages > 0)
-          AND (s.return_to IS NOT NULL OR (SELECT w.written FROM queen._written_since(u.queue_id, s.scanned_to) w))
+        SELECT rules.queue_id, rules.max_bytes, rules.max_messages, rules.archive_before, limits.settings,
+            scan.scanned_to, scan.return_to
+        FROM unnest(r_rules) rules
+        CROSS JOIN LATERAL (SELECT concat(rules.max_bytes, ' ', rules.max_messages) AS settings) limits
+        CROSS JOIN LATERAL (SELECT * FROM queen._maintenance_position('retention_size', rules.queue_id, limits.settings)
+            OFFSET 0) scan
+        WHERE (rules.max_bytes > 0 OR rules.max_messages > 0)
+          AND (scan.return_to IS NOT NULL OR (SELECT w.written FROM queen._written_since(rules.queue_id, scan.scanned_to) w))
     LOOP
         v_before := queen._written_range_end(r_queue.queue_id, r_queue.scanned_to);
         r_queue.return_to := least(r_queue.return_to, p_horizon);
-        FOR r IN
+        FOR r_part IN
             SELECT * FROM queen._over_size(r_queue.queue_id, r_queue.max_bytes, r_queue.max_messages,
                 r_queue.scanned_to, v_before)
         LOOP
-            r_queue.return_to := least(r_queue.return_to, r.last_write_at);
-            RETURN QUERY SELECT r_queue.queue_id, r.id, r.oldest_live_at WHERE (r.oldest_live_at >= r_queue.archive_before) IS NOT TRUE;
+            r_queue.return_to := least(r_queue.return_to, r_part.last_write_at);
+            RETURN QUERY SELECT r_queue.queue_id, r_part.id, r_part.oldest_live_at
+                WHERE (r_part.oldest_live_at >= r_queue.archive_before) IS NOT TRUE;
         END LOOP;
         IF v_before = 'infinity' THEN
             PERFORM queen._store_maintenance_position('retention_size', r_queue.queue_id, r_queue.settings, r_queue.return_to);
