@@ -12,7 +12,7 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();
 BEGIN
-    PERFORM queen._lock_stream_state(queen._current_tenant(), p_query_id, p_partition_id, p_sink_queues => NULL, p_sink_partitions => NULL);
+    PERFORM queen._lock_stream_state(queen._current_tenant(), p_query_id, p_partition_id);
     PERFORM queen._check_stream_state(p_query_id, p_partition_id, ARRAY[p_key], ARRAY[p_if_updated_at]);
     PERFORM queen._write_stream_state(p_query_id, p_partition_id, ARRAY[p_key], ARRAY[p_value], p_windows => NULL,
         p_now => clock_timestamp());

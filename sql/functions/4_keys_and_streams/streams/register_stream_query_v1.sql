@@ -4,8 +4,8 @@
  * Locks:     for a new name, the tenant's quota row; the query row, FOR UPDATE during a reset, which waits for cycles.
  * Isolation: READ COMMITTED only.
  * Bounds:    a reset deletes all state of the query.
- * Raises:    QN400 for an invalid argument; QN403 as _check_stream_quota; QN409 for another hash without p_reset, with
- *            the query's id as detail; 40001 if the query is deleted concurrently.
+ * Raises:    QN400 for an invalid argument; QN403 if the tenant has no enabled quota or too many queries; QN409 for
+ *            another hash without p_reset, with the query's id as detail; 40001 if the query is deleted concurrently.
  */
 CREATE OR REPLACE FUNCTION queen.register_stream_query_v1(
     p_name text,

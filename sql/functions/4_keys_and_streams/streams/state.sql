@@ -25,8 +25,8 @@ CREATE OR REPLACE FUNCTION queen._lock_stream_state(
     p_tenant_id uuid,
     p_query_id uuid,
     p_partition_id uuid,
-    p_sink_queues text[],
-    p_sink_partitions text[]
+    p_sink_queues text[] DEFAULT NULL,
+    p_sink_partitions text[] DEFAULT NULL
 ) RETURNS text
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN

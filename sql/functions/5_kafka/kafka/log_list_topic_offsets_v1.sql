@@ -3,7 +3,7 @@
  * earlier. -1 asks for the end of the log, -2 and -4 for its start, -3 for the first record with the highest timestamp,
  * and -5 for the last offset in tiered storage, of which there is none.
  *
- * Bounds:    per partition, as _first_record_since.
+ * Bounds:    for a lookup by time, the records of one row of log_times and those that it does not cover yet.
  */
 CREATE OR REPLACE FUNCTION queen.log_list_topic_offsets_v1(
     p_topics text[],

@@ -7,7 +7,7 @@
  * Native consumers continue at the log start if retention has passed their cursor. Their position is therefore reported
  * as the log start, because a Kafka client would otherwise apply auto.offset.reset and might skip stored messages.
  *
- * Locks:     with p_require_stable, as _kafka_expire_staged_offsets.
+ * Locks:     with p_require_stable, the timed-out transactions that have staged offsets of the group, SKIP LOCKED.
  * Isolation: any; one statement reads the cursors and the staged offsets.
  * Bounds:    a few index lookups per partition.
  * Raises:    QN400 for mismatched arrays; QN403 if the session may not act for the given tenant.

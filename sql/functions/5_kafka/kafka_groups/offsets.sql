@@ -133,10 +133,10 @@ BEGIN
         FROM queen.partition_head h WHERE h.id = sent.id OFFSET 0
     ) target
     -- Some clients commit all their partitions every few seconds, whether they have moved or not.
-    WHERE (coalesce(stored.outside, stored.committed + 1), stored.metadata) IS DISTINCT FROM (sent.next_offset,
-        coalesce(sent.metadata, ''))
-       OR sent.epoch IS DISTINCT FROM (SELECT c.kafka_leader_epoch FROM queen.log_consumers c
-           WHERE c.partition_id = sent.id AND c.consumer_group = p_group)
+    WHERE (coalesce(stored.outside, stored.committed + 1), stored.metadata)
+            IS DISTINCT FROM (sent.next_offset, coalesce(sent.metadata, ''))
+       OR sent.epoch IS DISTINCT FROM (
+            SELECT c.kafka_leader_epoch FROM queen.log_consumers c WHERE c.partition_id = sent.id AND c.consumer_group = p_group)
        OR stored.outside = target.committed + 1; -- the log has reached it
     IF r_changed.ids IS NOT NULL THEN
         PERFORM queen._kafka_keep_redrives(p_group, r_changed.ids, r_changed.next_offsets);

@@ -46,7 +46,7 @@ BEGIN
     RETURN r_columns;
 END $$;
 
--- The same for a page of timers.
+-- Returns the attempts, errors and times of a page of timers.
 CREATE OR REPLACE FUNCTION queen._timer_statuses(p_tenant_id uuid, p_runs queen._job_run[]) RETURNS queen._job_columns
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
@@ -74,12 +74,13 @@ LANGUAGE sql STABLE AS $$
         WHERE r_cursor.next_due IS NOT NULL AND p_offset <= r_cursor.committed
           AND m.partition_id = r_cursor.partition_id AND m.consumer_group = r_cursor.consumer_group AND m."offset" = p_offset
         UNION ALL
-        SELECT CASE WHEN p_offset <= r_cursor.committed THEN 0 WHEN r_cursor.lease_conflated AND p_state <> 'canceled'
-            THEN r_cursor.attempt_count
+        -- The jobs of a conflated delivery share its attempts and its error.
+        SELECT
+            CASE WHEN p_offset <= r_cursor.committed THEN 0
+                WHEN r_cursor.lease_conflated AND p_state <> 'canceled' THEN r_cursor.attempt_count
                 ELSE queen._deliveries(r_cursor, p_offset) END,
             r_cursor.lease_conflated AND p_state <> 'canceled', r_cursor.lease_acquired_at, r_cursor.worker_name,
-            r_cursor.last_error, r_cursor.last_error_offset,
-            r_cursor.lease_expires_at, r_cursor.retry_at
+            r_cursor.last_error, r_cursor.last_error_offset, r_cursor.lease_expires_at, r_cursor.retry_at
         LIMIT 1
     ) latest, LATERAL (SELECT CASE WHEN p_state = 'pending' THEN 0 ELSE latest.attempts END) counted (attempts)
 $$;
@@ -113,8 +114,13 @@ $$;
 
 -- Returns one row for a job that was canceled or skipped, or has expired. The outcome of a job that has replaced it does not
 -- count. The function is inlined.
-CREATE OR REPLACE FUNCTION queen._canceled_job(p_partition_id uuid, p_group text, p_offset bigint, r_cursor queen.log_consumers, p_now timestamptz)
-RETURNS TABLE (attempts integer, last_error text, started_at timestamptz, finished_at timestamptz, worker text)
+CREATE OR REPLACE FUNCTION queen._canceled_job(
+    p_partition_id uuid,
+    p_group text,
+    p_offset bigint,
+    r_cursor queen.log_consumers,
+    p_now timestamptz
+) RETURNS TABLE (attempts integer, last_error text, started_at timestamptz, finished_at timestamptz, worker text)
 LANGUAGE sql STABLE AS $$
     SELECT attempt.attempts,
         CASE WHEN judged.expired THEN queen._expiry_error(attempt.attempts) ELSE attempt.last_error END, attempt.started_at,

@@ -3,8 +3,8 @@
  *
  * Isolation: any; all reads use one snapshot.
  * Bounds:    partitions x groups rows and one segment lookup per unsettled partition; reads no payload.
- *            Beyond p_max_partitions, as _unfinished_partitions. As _too_large_to_count, and for such a queue a sample
- *            and _estimate_retrying.
+ *            Beyond p_max_partitions, only the unfinished ranges. A queue that is too large to count has its stored
+ *            counts and a sample of its partitions.
  * Raises:    QN404 if there is no such queue.
  */
 CREATE OR REPLACE FUNCTION queen.log_queue_depth_v1(

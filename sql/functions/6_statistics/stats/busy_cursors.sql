@@ -21,6 +21,13 @@ BEGIN
     WHERE (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = x.partition_id) = q.id;
 END $$;
 
+-- Reports whether a message that has been delivered so often is stuck, whatever its lease. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._are_many_deliveries(p_deliveries integer) RETURNS boolean
+LANGUAGE sql STABLE AS $$
+    SELECT queen._why_stuck(p_deliveries => p_deliveries,
+        p_lease_expires_at => NULL, p_timed_out => NULL, p_stalled_since => NULL, p_at => NULL) IS NOT NULL
+$$;
+
 /*
  * Returns the cursors of all live queues whose next message has had enough deliveries to be stuck. Of a queue with
  * ranges, it returns only the 100 with the most deliveries whose group is not paused.
@@ -38,8 +45,7 @@ DECLARE
 BEGIN
     RETURN QUERY
     SELECT x.* FROM queen.log_partitions p JOIN queen.log_consumers x ON x.partition_id = p.id
-    WHERE p.queue_id = ANY (r_queues.whole) AND queen._why_stuck(p_lease_expires_at => NULL, p_timed_out => NULL, p_stalled_since => NULL,
-        p_deliveries => x.attempt_count, p_at => NULL) IS NOT NULL;
+    WHERE p.queue_id = ANY (r_queues.whole) AND queen._are_many_deliveries(x.attempt_count);
     PERFORM set_config('enable_seqscan', 'off', true);
     RETURN QUERY
     SELECT cursors.*
@@ -56,8 +62,7 @@ BEGIN
             CROSS JOIN LATERAL (
                 SELECT x.partition_id, x.consumer_group, x.attempt_offset, x.attempt_count FROM queen.log_consumers x
                 WHERE x.partition_id >= scanned.first_id AND x.partition_id < scanned.next_id AND x.attempt_offset > x.committed
-                  AND queen._why_stuck(p_lease_expires_at => NULL, p_timed_out => NULL, p_stalled_since => NULL,
-                      p_deliveries => x.attempt_count, p_at => NULL) IS NOT NULL
+                  AND queen._are_many_deliveries(x.attempt_count)
                   AND x.consumer_group <> ALL (paused.groups)
                 OFFSET 0
             ) failing

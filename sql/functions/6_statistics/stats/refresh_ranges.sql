@@ -76,12 +76,12 @@ BEGIN
             SELECT ranges.*, sum((ranges.stored).size) OVER whole AS total,
                 sum((ranges.stored).size) OVER (whole ORDER BY ranges.next_id) - (ranges.stored).size AS preceding
             FROM (SELECT DISTINCT c.queue_id FROM queen.counted_ranges c WHERE NOT c.finished) queue
-            LEFT JOIN queen.stats stats USING (queue_id)
+            LEFT JOIN queen.stats USING (queue_id)
             CROSS JOIN LATERAL queen._ranges(queue.queue_id) ranges
             WHERE NOT ranges.is_current
               -- Only a range that was finished at its last count has received_by.
-              AND ((ranges.stored).counted_at IS NULL OR (ranges.stored).received_by IS NOT NULL
-                  AND (ranges.stored).counted_at <= stats.counted_at)
+              AND ((ranges.stored).counted_at IS NULL
+                  OR (ranges.stored).received_by IS NOT NULL AND (ranges.stored).counted_at <= stats.counted_at)
             WINDOW whole AS (PARTITION BY queue.queue_id)
         ) doubtful
         WHERE doubtful.total > 200000 AND doubtful.preceding < 200000

@@ -1,3 +1,9 @@
+-- Returns the step_seconds of the row of task_history that has a subject's totals, and not those of a step of time.
+CREATE OR REPLACE FUNCTION queen._totals_step() RETURNS integer
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT 0
+$$;
+
 /*
  * Returns the steps of task_history that cover the last p_seconds, and the time up to which they have been filled.
  *

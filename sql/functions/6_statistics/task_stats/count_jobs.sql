@@ -11,102 +11,131 @@ RETURNS queen._job_counts
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     c_many_attempts CONSTANT integer := 5;
-    v_delay interval := (SELECT make_interval(secs => greatest(q.delayed_processing, q.window_buffer, 0)) FROM queen.queues q WHERE q.id = p_queue_id);
+    v_delay interval := (
+        SELECT make_interval(secs => greatest(q.delayed_processing, q.window_buffer, 0)) FROM queen.queues q WHERE q.id = p_queue_id);
     v_hung_before timestamptz := p_at - interval '1 hour'; -- for a job without a timeout
     v_has_cancellations boolean := (SELECT true FROM queen.log_cancellations k WHERE k.queue_id = p_queue_id LIMIT 1);
     r_counts queen._job_counts;
 BEGIN
-    SELECT coalesce(sum(greatest(jobs.pending - marks.canceled, 0)), 0),
-        coalesce(sum(least(marks.canceled, jobs.pending) - marks.deferred + jobs.canceled + jobs.expired), 0),
-        coalesce(sum(jobs.running), 0) + coalesce(sum(marks.deferred), 0), coalesce(sum(jobs.retrying), 0),
-        coalesce(sum(jobs.postponed), 0), coalesce(sum(jobs.failing), 0), coalesce(sum(jobs.failures), 0),
-        coalesce(sum(jobs.stuck), 0), coalesce(sum(greatest(jobs.due - marks.canceled, 0)), 0),
-        min(jobs.due_at) FILTER (WHERE jobs.pending + jobs.retrying + jobs.postponed > marks.canceled),
-        coalesce(sum(jobs.hung), 0), coalesce(sum(marks.by_request + jobs.canceled), 0),
-        coalesce(sum(marks.unpassed - marks.by_request + jobs.expired), 0), min(least(jobs.next_due_at, marks.next_expiry))
-    INTO r_counts.pending, r_counts.canceled, r_counts.running, r_counts.retrying, r_counts.postponed, r_counts.failing,
-        r_counts.failures, r_counts.stuck, r_counts.due, r_counts.due_at, r_counts.hung,
-        r_counts.unpassed_canceled, r_counts.unpassed_expired, r_counts.changes_at
+    SELECT
+        p_group AS consumer_group,
+        coalesce(sum(greatest(jobs.pending - marks.canceled, 0)), 0) AS pending,
+        coalesce(sum(least(marks.canceled, jobs.pending) - marks.deferred + jobs.canceled + jobs.expired), 0) AS canceled,
+        coalesce(sum(jobs.running), 0) + coalesce(sum(marks.deferred), 0) AS running,
+        coalesce(sum(jobs.retrying), 0) AS retrying,
+        coalesce(sum(jobs.postponed), 0) AS postponed,
+        coalesce(sum(jobs.failing), 0) AS failing,
+        coalesce(sum(jobs.failures), 0) AS failures,
+        coalesce(sum(jobs.stuck), 0) AS stuck,
+        coalesce(sum(greatest(jobs.due - marks.canceled, 0)), 0) AS due,
+        min(jobs.due_at) FILTER (WHERE jobs.pending + jobs.retrying + jobs.postponed > marks.canceled) AS due_at,
+        coalesce(sum(jobs.hung), 0) AS hung,
+        coalesce(sum(marks.by_request + jobs.canceled), 0) AS unpassed_canceled,
+        coalesce(sum(marks.unpassed - marks.by_request + jobs.expired), 0) AS unpassed_expired,
+        min(least(jobs.next_due_at, marks.next_expiry)) AS changes_at
+    INTO r_counts.consumer_group, r_counts.pending, r_counts.canceled, r_counts.running, r_counts.retrying,
+        r_counts.postponed, r_counts.failing, r_counts.failures, r_counts.stuck, r_counts.due, r_counts.due_at,
+        r_counts.hung, r_counts.unpassed_canceled, r_counts.unpassed_expired, r_counts.changes_at
+    -- The partitions that the group has not finished, with its cursors.
     FROM (
         SELECT h AS head, c.cursor FROM unnest(r_heads) h
         LEFT JOIN LATERAL (
-            SELECT k AS cursor, k.committed, k.next_due FROM queen.log_consumers k WHERE k.partition_id = h.id AND k.consumer_group = p_group OFFSET 0) c ON true
+            SELECT k AS cursor, k.committed, k.next_due FROM queen.log_consumers k
+            WHERE k.partition_id = h.id AND k.consumer_group = p_group OFFSET 0
+        ) c ON true
         WHERE h.head_offset >= h.log_start AND (c.committed >= h.head_offset AND c.next_due IS NULL) IS NOT TRUE
         OFFSET 0
     ) part
+    -- The jobs of each by state. A row of job stands for job.jobs in its state, and job.behind that are pending after them.
     CROSS JOIN LATERAL (
         SELECT coalesce(sum(job.behind + job.jobs * (job.state = 'pending')::integer), 0) AS pending,
             sum(job.behind + job.jobs * (job.state = 'pending')::integer)
                 FILTER (WHERE (job.at <= (part.cursor).committed) IS NOT TRUE) AS above_cursor,
-            count(*) FILTER (WHERE job.state = 'canceled') AS canceled, count(*) FILTER (WHERE job.state = 'expired') AS expired,
+            count(*) FILTER (WHERE job.state = 'canceled') AS canceled,
+            count(*) FILTER (WHERE job.state = 'expired') AS expired,
             sum(job.jobs) FILTER (WHERE job.state = 'running') AS running,
             coalesce(sum(job.jobs) FILTER (WHERE job.state = 'retrying'), 0) AS retrying,
             coalesce(sum(job.jobs) FILTER (WHERE job.state = 'postponed'), 0) AS postponed,
             sum(job.jobs + job.behind) FILTER (WHERE job.error IS NOT NULL) AS failing,
             sum(greatest(job.failures, 1)) FILTER (WHERE job.error IS NOT NULL) AS failures,
-            sum(job.jobs + job.behind)
-                FILTER (WHERE job.timed_out OR job.state <> 'postponed' AND job.attempts - job.failures >= c_many_attempts
+            sum(job.jobs + job.behind) FILTER (WHERE job.timed_out
+                OR job.state <> 'postponed' AND job.attempts - job.failures >= c_many_attempts
                 OR job.behind > 0 AND (job.state IN ('running', 'retrying') AND job.failures >= c_many_attempts
                     OR job.stalled_since < v_hung_before)) AS stuck,
             count(*) FILTER (WHERE job.timed_out OR job.stalled_since < v_hung_before) AS hung,
             sum(job.behind + job.jobs * (job.state <> 'running')::integer) FILTER (WHERE job.ready_at <= p_at) AS due,
-            min(job.ready_at) AS due_at, min(job.ready_at) FILTER (WHERE job.ready_at > p_at) AS next_due_at
+            min(job.ready_at) AS due_at,
+            min(job.ready_at) FILTER (WHERE job.ready_at > p_at) AS next_due_at
         FROM (
-            SELECT unfinished.at, unfinished.jobs, unfinished.behind, coalesce(ended.ending, unfinished.state) AS state,
-                unfinished.error, unfinished.failures, unfinished.attempts, unfinished.timed_out, unfinished.stalled_since, CASE
-                WHEN unfinished.at <= (part.cursor).committed
-                    THEN CASE WHEN unfinished.state <> 'running' AND ended.ending IS NULL THEN unfinished.due_at END
-                WHEN unfinished.state <> 'running' OR unfinished.behind > 0 AND unfinished.attempts <= 1 THEN (
-                    SELECT CASE WHEN unfinished.state = 'running'
-                        THEN s.at + (p_at - queen._clamp_time((part.cursor).lease_acquired_at))
-                        ELSE greatest(s.at, unfinished.due_at) END
-                    FROM (SELECT queen._clamp_time(z.created_at) + v_delay
-                        FROM queen._segment_at((part.head).id, unfinished.at) z) s (at)) END AS ready_at
+            SELECT unfinished.at, unfinished.jobs, unfinished.behind, coalesce(marked.state, unfinished.state) AS state,
+                unfinished.error, unfinished.failures, unfinished.attempts, unfinished.timed_out, unfinished.stalled_since,
+                CASE
+                    WHEN unfinished.at <= (part.cursor).committed -- an open message
+                    THEN CASE WHEN unfinished.state <> 'running' AND marked.state IS NULL THEN unfinished.due_at END
+                    WHEN unfinished.state <> 'running' OR unfinished.behind > 0 AND unfinished.attempts <= 1
+                    THEN (
+                        SELECT CASE WHEN unfinished.state = 'running'
+                            THEN deliverable.at + (p_at - queen._clamp_time((part.cursor).lease_acquired_at))
+                            ELSE greatest(deliverable.at, unfinished.due_at) END
+                        FROM (
+                            SELECT queen._clamp_time(s.created_at) + v_delay FROM queen._segment_at((part.head).id, unfinished.at) s
+                        ) deliverable (at))
+                END AS ready_at
             FROM queen._unfinished_jobs(part.head, part.cursor, p_at) unfinished
+            -- The state that a cancellation or an expiry gives the job instead, if any.
             CROSS JOIN LATERAL (
-                SELECT CASE WHEN v_has_cancellations AND unfinished.state <> 'running'
-                    AND queen._is_deferred((part.head).id, p_group, unfinished.at)
+                SELECT CASE
+                    WHEN v_has_cancellations AND unfinished.state <> 'running'
+                        AND queen._is_deferred((part.head).id, p_group, unfinished.at)
                     THEN 'running' -- as in the lists
-                    WHEN v_has_cancellations AND unfinished.state = 'pending' AND unfinished.at <= (part.cursor).committed THEN (
-                    SELECT min(CASE WHEN k.consumer_group IN ('', p_group) THEN 'canceled' WHEN k.expires_at <= p_at THEN 'expired' END)
-                    FROM queen.log_cancellations k
-                    WHERE k.partition_id = (part.head).id AND k."offset" = unfinished.at) END OFFSET 0) ended (ending)
+                    WHEN v_has_cancellations AND unfinished.state = 'pending' AND unfinished.at <= (part.cursor).committed
+                    THEN (
+                        SELECT min(CASE WHEN k.consumer_group IN ('', p_group) THEN 'canceled'
+                            WHEN k.expires_at <= p_at THEN 'expired' END)
+                        FROM queen.log_cancellations k WHERE k.partition_id = (part.head).id AND k."offset" = unfinished.at)
+                    END
+                OFFSET 0
+            ) marked (state)
             OFFSET 0
         ) job
     ) jobs
+    -- The cancellations and expiries among the jobs above the cursor, which were counted as pending.
     CROSS JOIN LATERAL (
         SELECT count(DISTINCT k."offset") FILTER (WHERE k.consumer_group IN ('', p_group) OR k.expires_at <= p_at) AS canceled,
             count(*) FILTER (WHERE k.mode = 'deferred' AND k.consumer_group = p_group) AS deferred, -- they are among the canceled
-            count(DISTINCT k."offset") FILTER (WHERE k.is_unstarted AND (k.consumer_group IN ('', p_group) OR k.expires_at <= p_at)) AS unpassed,
+            count(DISTINCT k."offset")
+                FILTER (WHERE k.is_unstarted AND (k.consumer_group IN ('', p_group) OR k.expires_at <= p_at)) AS unpassed,
             count(DISTINCT k."offset") FILTER (WHERE k.is_unstarted AND k.consumer_group IN ('', p_group)) AS by_request,
             min(k.expires_at) FILTER (WHERE k.expires_at > p_at) AS next_expiry
         FROM (
-            SELECT y.*, (y."offset" <= greatest((part.cursor).committed, (part.cursor).attempt_end)) IS NOT TRUE
-                AS is_unstarted FROM queen.log_cancellations y
+            SELECT y.*, (y."offset" <= greatest((part.cursor).committed, (part.cursor).attempt_end)) IS NOT TRUE AS is_unstarted
+            FROM queen.log_cancellations y
             WHERE v_has_cancellations AND jobs.above_cursor > 0 AND y.partition_id = (part.head).id
-              AND y."offset" > (part.head).head_offset - jobs.above_cursor::bigint LIMIT 10000) k
+              AND y."offset" > (part.head).head_offset - jobs.above_cursor::bigint
+            LIMIT 10000
+        ) k
     ) marks;
-    r_counts.consumer_group := p_group;
     RETURN r_counts;
 END $$;
 
 /*
- * Returns r with the stored jobs that its group has finished without completing them in the given partitions.
+ * Returns r_counts with the stored jobs that its group has finished without completing them in the given partitions.
  *
- * Bounds:    a lookup for each partition; p_limit outcomes, each as _gaps.
+ * Bounds:    a lookup for each partition; p_limit outcomes, and their segments up to the partition's last gap.
  */
-CREATE OR REPLACE FUNCTION queen._add_uncompleted(r_counts queen._job_counts, p_partition_ids uuid[], p_limit bigint) RETURNS queen._job_counts
+CREATE OR REPLACE FUNCTION queen._add_uncompleted(r_counts queen._job_counts, p_partition_ids uuid[], p_limit bigint)
+RETURNS queen._job_counts
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     SELECT coalesce(sum(runs.jobs), 0),
         coalesce(sum(runs.jobs) FILTER (WHERE queen._job_word(runs.state) = 'canceled'), 0), count(*) > p_limit
     INTO r_counts.uncompleted, r_counts.uncompleted_canceled, r_counts.has_more_uncompleted
     FROM (
-        SELECT outcome.state, greatest(outcome."offset" - greatest(coalesce(outcome.first_offset, outcome."offset"),
-            (parent.part).log_start) + 1, 0)
-            - CASE WHEN (parent.part).last_gap IS NULL THEN 0
-                ELSE queen._count_offsets(queen._gaps(parent.part, coalesce(outcome.first_offset, outcome."offset"),
-                    outcome."offset")) END AS jobs
+        -- An outcome covers a run of offsets, of which retention may have deleted the first ones and those in gaps.
+        SELECT outcome.state,
+            greatest(outcome."offset" - greatest(coalesce(outcome.first_offset, outcome."offset"), (parent.part).log_start) + 1, 0)
+            - CASE WHEN (parent.part).last_gap IS NULL THEN 0 ELSE queen._count_offsets(
+                queen._gaps(parent.part, coalesce(outcome.first_offset, outcome."offset"), outcome."offset")) END AS jobs
         FROM unnest(p_partition_ids) u (id)
         CROSS JOIN LATERAL (SELECT y AS part FROM queen.log_partitions y WHERE y.id = u.id OFFSET 0) parent
         CROSS JOIN LATERAL (
@@ -144,7 +173,8 @@ END $$;
  * again or one of its jobs falls due or expires. After p_max_partitions, the unfinished ranges wait for a later refresh.
  *
  * Locks:     the caller holds the advisory lock of the statistics refresh; the ranges.
- * Bounds:    the queue's ranges; for those without valid counts, as _count_unfinished_in and _add_uncompleted.
+ * Bounds:    the queue's ranges; in those without valid counts, the partitions with their open messages, cancellations
+ *            and outcomes other than completed.
  */
 CREATE OR REPLACE FUNCTION queen._count_jobs_by_range(p_queue_id uuid, p_group text, p_max_partitions bigint, p_at timestamptz)
 RETURNS SETOF queen._job_counts
@@ -165,14 +195,15 @@ BEGIN
         r_counts := jsonb_populate_record(NULL::queen._job_counts, r_range.jobs);
         IF r_counts.consumer_group IS DISTINCT FROM p_group OR r_counts.changes_at <= p_at OR r_counts.has_more_unfinished THEN
             r_heads := ARRAY(
-                SELECT h FROM queen._range_partitions(p_queue_id, r_range.first_id, r_range.next_id) h WHERE NOT r_range.finished LIMIT v_left + 1);
+                SELECT h FROM queen._range_partitions(p_queue_id, r_range.first_id, r_range.next_id) h
+                WHERE NOT r_range.finished LIMIT v_left + 1);
             r_counts := queen._count_unfinished_in(p_queue_id, p_group, r_heads[:v_left], p_at);
             r_counts.has_more_unfinished := cardinality(r_heads) > v_left;
             v_left := greatest(v_left - cardinality(r_heads), 0);
             r_counts := queen._add_uncompleted(r_counts,
                 queen._partitions_with_uncompleted(p_queue_id, r_range.first_id, r_range.next_id), p_max_partitions);
             UPDATE queen.counted_ranges c SET jobs = to_jsonb(r_counts)
-                WHERE c.queue_id = p_queue_id AND c.first_id = r_range.first_id;
+            WHERE c.queue_id = p_queue_id AND c.first_id = r_range.first_id;
         END IF;
         RETURN NEXT r_counts;
     END LOOP;

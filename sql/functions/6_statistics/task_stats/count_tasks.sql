@@ -61,13 +61,14 @@ BEGIN
         sum(c.uncompleted), sum(c.uncompleted_canceled), bool_or(c.has_more_unfinished), bool_or(c.has_more_uncompleted)
     INTO r_sum FROM unnest(r_parts) c;
     r_task := jsonb_populate_record(r_task, to_jsonb(r_sum));
-    IF r_sum.hung > 0 AND r_task.due > 0 AND r_sum.hung >= (SELECT c.max_concurrency
-        FROM queen._controls(p_queue_id, p_group) c) THEN
+    -- Hung jobs that take all slots of the task hold up every job that is due.
+    IF r_sum.hung > 0 AND r_task.due > 0
+       AND r_sum.hung >= (SELECT c.max_concurrency FROM queen._controls(p_queue_id, p_group) c) THEN
         r_task.stuck := greatest(r_task.stuck, r_sum.hung + r_task.due);
     END IF;
     IF r_sum.has_more_unfinished THEN
-        v_factor := greatest(v_lag::numeric / nullif(r_task.pending + r_task.running + r_task.retrying
-            + r_task.postponed + r_task.canceled, 0), 1);
+        v_factor := greatest(
+            v_lag::numeric / nullif(r_task.pending + r_task.running + r_task.retrying + r_task.postponed + r_task.canceled, 0), 1);
         r_task.retrying := r_task.retrying * v_factor;
         r_task.postponed := r_task.postponed * v_factor;
         r_task.failing := r_task.failing * v_factor;

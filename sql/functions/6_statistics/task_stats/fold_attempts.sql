@@ -45,7 +45,7 @@ BEGIN
     ), bucket AS (
         SELECT subject.subject_id, step.step_seconds, step.step_at, step.expires_at, step.queue_id, step.name,
             summed.kind, summed.bucket, sum(summed.jobs) AS jobs, sum(summed.seconds) AS seconds,
-            max(summed.completed_at) FILTER (WHERE step.step_seconds = 0) AS completed_at,
+            max(summed.completed_at) FILTER (WHERE step.step_seconds = queen._totals_step()) AS completed_at,
             sum(summed.jobs) FILTER (WHERE failure.is_since) AS failed_since,
             sum(summed.attempts) FILTER (WHERE failure.is_since) AS attempts_since
         FROM summed
@@ -57,11 +57,11 @@ BEGIN
             FROM queen._history_resolutions() r, date_bin(r.step_seconds * interval '1 s', summed.step_at, 'epoch') b (at)
             UNION ALL
             -- The totals start again after a month without a job. Prometheus takes that for a restart.
-            SELECT 0, 'epoch', date_bin('1 day', p_at, 'epoch') + interval '744 hours',
+            SELECT queen._totals_step(), 'epoch', date_bin('1 day', p_at, 'epoch') + interval '744 hours',
                 CASE WHEN summed.name IS NOT NULL THEN summed.queue_id END, summed.name
             WHERE subject.subject_id <> summed.tenant_id
         ) step
-        CROSS JOIN LATERAL (SELECT step.step_seconds = 0 AND summed.kind = 'dead_letter'
+        CROSS JOIN LATERAL (SELECT step.step_seconds = queen._totals_step() AND summed.kind = 'dead_letter'
             AND (summed.ended_at <= summed.completed_at) IS NOT TRUE) failure (is_since)
         GROUP BY 1, 2, 3, 4, 5, 6, 7, 8
     )

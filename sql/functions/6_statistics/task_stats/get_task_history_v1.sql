@@ -22,8 +22,8 @@ BEGIN
     RETURN json_build_object('stepSeconds', r_window.step,
         'total', queen._task_activity(v_subject, r_window.step, r_window.since, r_window.until),
         'points', ARRAY(
-            SELECT jsonb_build_object('at', queen._utc_ms(s.at)) || queen._task_activity(v_subject, r_window.step, s.at,
-                least(s.at + v_step, r_window.until))
+            SELECT jsonb_build_object('at', queen._utc_ms(s.at))
+                || queen._task_activity(v_subject, r_window.step, s.at, least(s.at + v_step, r_window.until))
             FROM generate_series(r_window.since, r_window.until, v_step) s (at) ORDER BY s.at));
 END $$;
 COMMENT ON FUNCTION queen.get_task_history_v1(text, integer, uuid) IS

@@ -81,7 +81,7 @@ END $$;
  * waits for its retry, and for five minutes after it has failed for good, unless its dead letter has been dealt with.
  * The rules for the last minute and for failures in a row notice an outage that earlier completions would still outweigh.
  *
- * Bounds:    30 steps of task_history, and as _failed_in_a_row.
+ * Bounds:    30 steps of task_history, and 1,000 entries of an index of dead letters.
  */
 CREATE OR REPLACE FUNCTION queen._failing_jobs(p_queue_id uuid, p_subject_id uuid, r_counts queen.task_counts) RETURNS bigint
 LANGUAGE plpgsql STABLE AS $$
@@ -122,11 +122,13 @@ DECLARE
     r_totals record;
 BEGIN
     SELECT h.failed_since, coalesce(h.completed_at, '-infinity') AS completed_at INTO r_totals FROM queen.task_history h
-    WHERE h.subject_id = p_subject_id AND h.step_seconds = 0 AND (h.failed_since >= 3 OR h.attempts_since >= 5);
+    WHERE h.subject_id = p_subject_id AND h.step_seconds = queen._totals_step()
+      AND (h.failed_since >= 3 OR h.attempts_since >= 5);
     IF NOT FOUND THEN
         RETURN 0;
     END IF;
     RETURN least(r_totals.failed_since, (
+        -- If the count has reached its limit, the queue's stored number of dead letters replaces it.
         SELECT coalesce(nullif(n.letters, 1000), (SELECT s.dead_letter_messages FROM queen.stats s WHERE s.queue_id = q.id))
         FROM queen.queues q, LATERAL (
             SELECT count(*) FROM (
@@ -147,7 +149,7 @@ DECLARE
     v_completed_at timestamptz;
 BEGIN
     SELECT h.completed_at INTO v_completed_at FROM queen.task_history h
-    WHERE h.subject_id = p_queue_id AND h.step_seconds = 0 AND h.expired + h.deleted > 0;
+    WHERE h.subject_id = p_queue_id AND h.step_seconds = queen._totals_step() AND h.expired + h.deleted > 0;
     IF FOUND THEN
         SELECT sum(h.expired), sum(h.deleted) INTO expired, deleted
         FROM (VALUES

@@ -27,7 +27,7 @@ BEGIN
             FROM queen._judged_tasks(v_tenant) x ORDER BY x.queue, (x.health).affected DESC, (x.health).delay_seconds DESC) t
         CROSS JOIN LATERAL (
             SELECT coalesce(sum(h.canceled), 0) AS canceled, coalesce(sum(h.expired), 0) AS expired, coalesce(sum(h.deleted), 0) AS deleted
-            FROM queen.task_history h WHERE h.subject_id = ANY (t.queue_ids) AND h.step_seconds = 0) e
+            FROM queen.task_history h WHERE h.subject_id = ANY (t.queue_ids) AND h.step_seconds = queen._totals_step()) e
         ORDER BY (t.health).affected DESC, t.due_or_running > 0 DESC, t.lag_seconds DESC, t.queue
         LIMIT greatest(p_max_rows, 0)));
 END $$;

@@ -21,7 +21,8 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
             count(*) OVER () AS series
         FROM queen._task_states(CASE WHEN NOT queen._sees_all_tenants()
             THEN nullif(queen._current_tenant(), '00000000-0000-0000-0000-000000000001') END) s
-        LEFT JOIN LATERAL (SELECT * FROM queen.task_history x WHERE x.subject_id = s.queue_id AND x.step_seconds = 0 OFFSET 0) h ON true
+        LEFT JOIN LATERAL (SELECT * FROM queen.task_history x
+            WHERE x.subject_id = s.queue_id AND x.step_seconds = queen._totals_step() OFFSET 0) h ON true
         GROUP BY s.queue
         ORDER BY without_worker DESC, completed DESC, s.queue
         LIMIT greatest(p_max_rows, 0)

@@ -3,7 +3,7 @@
  * can be NULL. That row stands for several jobs if a conflated delivery covers them, and behind counts the later ones.
  * state is pending, running, retrying or postponed, and only a retrying job has an error. The function is inlined.
  *
- * Bounds:    the open messages of the cursor, and as _owed.
+ * Bounds:    the open messages of the cursor, and in a compacted partition the segments above it.
  */
 CREATE OR REPLACE FUNCTION queen._unfinished_jobs(r_head queen.partition_head, r_cursor queen.log_consumers, p_now timestamptz)
 RETURNS TABLE (at bigint, jobs bigint, behind bigint, state text, error text, failed_at timestamptz, failures integer,
@@ -20,8 +20,8 @@ LANGUAGE sql STABLE AS $$
         WHERE r_cursor.next_due IS NOT NULL AND m.partition_id = r_head.id AND m.consumer_group = r_cursor.consumer_group
           AND m."offset" >= r_head.log_start
         UNION ALL
-        SELECT next_job.at, queen._owed(r_head.id, r_head.log_start, r_head.head_offset, r_head.removed_frames,
-            next_job.at - 1) - later.jobs,
+        SELECT next_job.at,
+            queen._owed(r_head.id, r_head.log_start, r_head.head_offset, r_head.removed_frames, next_job.at - 1) - later.jobs,
             later.jobs, judged.state, queen._cursor_error(r_cursor, next_job.at, judged.state, p_now), r_cursor.last_error_at,
             r_cursor.batch_retry_count, queen._deliveries(r_cursor, next_job.at), r_cursor.lease_timed_out, r_cursor.stalled_since,
             greatest(r_cursor.retry_at, r_cursor.lease_expires_at,
@@ -29,8 +29,9 @@ LANGUAGE sql STABLE AS $$
             r_cursor.lease_acquired_at
         FROM (SELECT greatest(r_cursor.committed + 1, r_head.log_start)) next_job (at),
             LATERAL (SELECT least(queen._last_tried(r_cursor, next_job.at), r_head.head_offset)) tried (last),
-            LATERAL (SELECT queen._owed(r_head.id, r_head.log_start, r_head.head_offset, r_head.removed_frames,
-                tried.last)) later (jobs),
+            LATERAL (
+                SELECT queen._owed(r_head.id, r_head.log_start, r_head.head_offset, r_head.removed_frames, tried.last)
+            ) later (jobs),
             LATERAL (SELECT queen._next_state(r_cursor, next_job.at, p_now) OFFSET 0) judged (state)
         WHERE next_job.at <= r_head.head_offset
         OFFSET 0

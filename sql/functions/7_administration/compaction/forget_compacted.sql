@@ -28,18 +28,26 @@ BEGIN
             WHERE x.partition_id = p_partition_id AND x."offset" >= r_gap.first AND x."offset" < r_gap.below
               AND NOT queen._job_goes_on(p_partition_id, x."offset")
             FOR UPDATE SKIP LOCKED));
-        -- The last run may end behind the gap. A run goes when it has no message left.
+        -- An outcome covers a run of offsets, and is deleted when none of them has a message. The last run may end behind
+        -- the gap.
         DELETE FROM queen.log_outcomes d WHERE d.ctid = ANY (ARRAY(
-            SELECT o.ctid FROM queen.log_consumers c CROSS JOIN LATERAL (
-                SELECT x.ctid FROM queen.log_outcomes x
-                WHERE x.partition_id = p_partition_id AND x.consumer_group = c.consumer_group AND x."offset" >= r_gap.first
-                  AND x."offset" <= coalesce((SELECT y."offset"
-                      FROM queen._outcome_at(p_partition_id, c.consumer_group, r_gap.below - 1) y), r_gap.below - 1)
-                  AND (coalesce(x.first_offset, x."offset") >= r_gap.first AND x."offset" < r_gap.below OR (
-                      SELECT m.at > x."offset" FROM queen._message_offsets(p_partition_id, c.consumer_group, coalesce(x.first_offset, x."offset"), 1) m))
-                  AND NOT queen._job_goes_on(p_partition_id, x."offset")
-                FOR UPDATE SKIP LOCKED) o
-            WHERE c.partition_id = p_partition_id));
+            SELECT emptied.ctid
+            FROM queen.log_consumers reader
+            CROSS JOIN LATERAL (
+                SELECT run.ctid FROM queen.log_outcomes run
+                WHERE run.partition_id = p_partition_id AND run.consumer_group = reader.consumer_group
+                  AND run."offset" >= r_gap.first
+                  AND run."offset" <= coalesce((
+                      SELECT last_run."offset" FROM queen._outcome_at(p_partition_id, reader.consumer_group, r_gap.below - 1) last_run
+                  ), r_gap.below - 1)
+                  AND (coalesce(run.first_offset, run."offset") >= r_gap.first AND run."offset" < r_gap.below OR (
+                      SELECT first_stored.at > run."offset"
+                      FROM queen._message_offsets(p_partition_id, reader.consumer_group,
+                          coalesce(run.first_offset, run."offset"), 1) first_stored))
+                  AND NOT queen._job_goes_on(p_partition_id, run."offset")
+                FOR UPDATE SKIP LOCKED
+            ) emptied
+            WHERE reader.partition_id = p_partition_id));
     END LOOP;
     PERFORM queen._forget_references(array_agg(p_partition_id), array_agg(lower(gap)), array_agg(upper(gap))) FROM unnest(p_offsets) gap;
 END $$;

@@ -2,7 +2,8 @@
  * Advances the log starts of a queue's partitions past their cuts, and records those. A partition can have several cuts.
  * With p_delete it also deletes their rows, which are otherwise left to _reclaim_prefix.
  *
- * Locks:     the caller holds the partition rows. Then as _record_sink_losses, _schedule_pruning and _forget_jobs.
+ * Locks:     the caller holds the partition rows. Then the rows of sink_losses and log_compaction, and the records of
+ *            the deleted jobs.
  * Isolation: READ COMMITTED.
  */
 CREATE OR REPLACE FUNCTION queen._apply_cuts(p_queue_id uuid, p_partition_ids uuid[], r_cuts queen.retention_cut_row[], p_delete boolean)

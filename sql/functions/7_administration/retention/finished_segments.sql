@@ -93,8 +93,8 @@ END $$;
 /*
  * The part of a retention step that empties and merges segments. Returns r_out with what it has removed.
  *
- * Locks:     the caller holds the partition row. It is locked FOR UPDATE SKIP LOCKED, which excludes new cursors.
- *            Then as _remove_messages.
+ * Locks:     the caller holds the partition row. It is locked FOR UPDATE SKIP LOCKED, which excludes new cursors. Then
+ *            one row of sink_losses per sink, and the records of the jobs, SKIP LOCKED.
  * Isolation: READ COMMITTED. One statement reads the cursors and their open messages, because a seek can reset both at any time.
  * Bounds:    p_max_rows new segments and as many kept ones, each with three index lookups per group and its outcomes.
  *            Pushes wait for the step, so it stops at 10,000 messages or 16 MiB.
@@ -154,7 +154,8 @@ END $$;
 /*
  * Empties the segments that begin at p_bases, which have p_frames and p_bytes in all, and deletes the records of their jobs.
  *
- * Locks:     the caller holds the partition row. Then as _record_sink_losses and _forget_compacted.
+ * Locks:     the caller holds the partition row. Then one row of sink_losses per sink, and the records of the jobs,
+ *            SKIP LOCKED.
  */
 CREATE OR REPLACE FUNCTION queen._remove_messages(r_part queen.log_partitions, p_bases bigint[], p_frames bigint, p_bytes bigint)
 RETURNS void

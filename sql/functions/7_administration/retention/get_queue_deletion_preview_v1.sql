@@ -25,8 +25,8 @@ BEGIN
         SELECT q.partitions, q.total, q.pending, q.size_bytes, cardinality(c.groups)::bigint AS groups
         INTO r_counts FROM queen._current_counts(ARRAY[r_queue.id], statement_timestamp()) c, unnest(c.queues) q;
     END IF;
-    SELECT r_counts.total + a.messages, r_counts.pending + a.messages,
-        r_counts.size_bytes + a.bytes INTO r_counts.total, r_counts.pending, r_counts.size_bytes
+    SELECT r_counts.total + a.messages, r_counts.pending + a.messages, r_counts.size_bytes + a.bytes
+    INTO r_counts.total, r_counts.pending, r_counts.size_bytes
     FROM queen._count_arrivals(r_queue.id) a;
     IF r_queue.kind = 'task' THEN
         v_jobs := queen.count_jobs_v1(p_queue, p_group => NULL, p_tenant_id => r_queue.tenant_id);

@@ -5,7 +5,7 @@
 /*
  * Deletes the oldest segments below log_start with the records of their jobs, and returns their number.
  *
- * Locks:     the deleted segments, as _forget_jobs, then the partition row SKIP LOCKED.
+ * Locks:     the deleted segments; then the records of their jobs and the partition row, SKIP LOCKED.
  * Isolation: READ COMMITTED.
  * Bounds:    p_max_rows segments.
  */

@@ -2,9 +2,9 @@
  * Deletes rows older than p_days days (at least 1) from the metrics and history tables listed below. Then summarizes
  * the others, as 6_statistics/metrics/summaries.sql describes. The hourly sizes are kept for the week that the doctor reads.
  *
- * Locks:     the rows removed, SKIP LOCKED; then as _summarize_hours.
+ * Locks:     the rows removed, SKIP LOCKED; then the position and the rows of each summary.
  * Isolation: READ COMMITTED only.
- * Bounds:    p_max_rows rows (1 to 10000) across all tables, and as _summarize_hours.
+ * Bounds:    p_max_rows rows (1 to 10000) across all tables, and about as many of each table for the summaries.
  * Raises:    QN403 unless the session may act for the default tenant; QN400 for p_max_rows below 1.
  */
 CREATE OR REPLACE FUNCTION queen.log_purge_metrics_step_v1(
@@ -39,16 +39,16 @@ BEGIN
             ('unreported_skips', 'removed_at'),
             ('queue_size_history', 'hour_at'),
             ('system_metrics', 'timestamp')
-        ) t (tab, col)
+        ) t (name, time_column)
     LOOP
         EXIT WHEN r_out.worked >= v_max;
         -- Dynamic SQL, because the statements differ only in the table and its time column.
         EXECUTE format(
             'DELETE FROM queen.%1$I WHERE ctid = ANY (ARRAY(SELECT ctid FROM queen.%1$I WHERE %2$I '
             '< $1 ORDER BY %2$I LIMIT $2 FOR UPDATE SKIP LOCKED))',
-            r_table.tab, r_table.col)
-            USING CASE r_table.tab WHEN 'queue_size_history' THEN greatest(v_before, v_now - interval '168 hours')
-                ELSE v_before END,
+            r_table.name, r_table.time_column)
+            USING CASE r_table.name
+                    WHEN 'queue_size_history' THEN greatest(v_before, v_now - interval '168 hours') ELSE v_before END,
                 v_max - r_out.worked;
         GET DIAGNOSTICS v_rows = ROW_COUNT;
         r_out.worked := r_out.worked + v_rows;

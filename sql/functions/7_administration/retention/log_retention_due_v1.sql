@@ -65,6 +65,7 @@ BEGIN
           AND (l.queue_id IN (SELECT rules.queue_id FROM rules)) IS TRUE -- a join would read all their partitions
     ),
     due AS (
+        -- Phase 1: messages. A candidate is certain unless it is due only if its groups have consumed it.
         (SELECT 1 AS phase, candidate.queue_id, candidate.id, min(candidate.oldest) AS oldest
          FROM (
             SELECT rules.queue_id, part.id, part.oldest_live_at AS oldest,
@@ -98,6 +99,7 @@ BEGIN
          ORDER BY bool_or(candidate.certain) DESC, min(candidate.oldest)
          LIMIT v_max)
         UNION ALL
+        -- Phase 2: hash rows.
         (SELECT 2, candidate.queue_id, candidate.id, min(candidate.oldest)
          FROM (
             SELECT rules.queue_id, part.id, part.oldest_txn_at AS oldest
@@ -115,6 +117,7 @@ BEGIN
          ORDER BY min(candidate.oldest)
          LIMIT v_max)
         UNION ALL
+        -- Phase 3: eviction.
         (SELECT 3, rules.queue_id, part.id, part.oldest_live_at
          FROM rules
          CROSS JOIN LATERAL (

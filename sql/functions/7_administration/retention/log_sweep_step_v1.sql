@@ -22,6 +22,7 @@ LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 AS $$
 DECLARE
+    c_hash_phase CONSTANT integer := 2;
     r_rules queen.retention_cutoff_row := queen._sweep_rules(p_phase,
         (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = p_partition_id), p_now);
     v_timeout text := queen._limit_lock_wait(CASE WHEN p_wait THEN '1s' ELSE '1ms' END);
@@ -30,16 +31,15 @@ DECLARE
     v_state text;
 BEGIN
     BEGIN
-        IF r_rules.queue_id IS NOT NULL AND p_phase = 2 THEN
+        IF r_rules.queue_id IS NOT NULL AND p_phase = c_hash_phase THEN
             SELECT * INTO r_step FROM queen.log_purge_hashes_step_v1(p_partition_id, r_rules.hashes_before, v_rows);
         ELSIF r_rules.queue_id IS NOT NULL THEN
-            r_step := queen._retention_step(p_partition_id, r_rules, v_rows,
-                CASE p_phase WHEN 1 THEN 'retention' ELSE 'max_wait_time_eviction' END);
+            r_step := queen._retention_step(p_partition_id, r_rules, v_rows, queen._age_rule_of(p_phase));
         END IF;
         v_state := CASE WHEN r_step.done THEN 'done'
             WHEN greatest(r_step.segments, r_step.reclaimed) >= v_rows THEN 'more'
             -- A purge also has a limit on ids, and the deletion of jobs has limits on their number and size.
-            WHEN p_phase = 2 AND r_step.frames >= 10 * v_rows THEN 'more'
+            WHEN p_phase = c_hash_phase AND r_step.frames >= 10 * v_rows THEN 'more'
             WHEN r_rules.completed_before IS NOT NULL AND (r_step.frames >= 10000 OR r_step.bytes >= 16777216) THEN 'more'
             ELSE 'caught_up' END;
     EXCEPTION WHEN lock_not_available THEN

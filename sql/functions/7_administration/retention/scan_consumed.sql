@@ -50,8 +50,8 @@ BEGIN
         v_return_to := coalesce(r_queue.return_to, 'infinity');
         -- A loop, so that the scan can stop at either of two limits.
         FOR r_part IN
-            SELECT part.id, part.oldest_live_at, consumption.is_consumed, first_segment.end_offset < part.last_offset
-                OR NOT part.settled AS may_have_more,
+            SELECT part.id, part.oldest_live_at, consumption.is_consumed,
+                first_segment.end_offset < part.last_offset OR NOT part.settled AS may_have_more,
                 CASE WHEN consumption.is_consumed AND r_queue.of_task THEN (
                     SELECT e.at IS NOT NULL
                     FROM queen._first_recently_ended(part.id, part.log_start, first_segment.end_offset,

@@ -25,8 +25,9 @@ BEGIN
             scan.scanned_to, scan.return_to
         FROM unnest(r_rules) rules
         CROSS JOIN LATERAL (SELECT concat(rules.max_bytes, ' ', rules.max_messages) AS settings) limits
-        CROSS JOIN LATERAL (SELECT * FROM queen._maintenance_position('retention_size', rules.queue_id, limits.settings)
-            OFFSET 0) scan
+        CROSS JOIN LATERAL (
+            SELECT * FROM queen._maintenance_position('retention_size', rules.queue_id, limits.settings) OFFSET 0
+        ) scan
         WHERE (rules.max_bytes > 0 OR rules.max_messages > 0)
           AND (scan.return_to IS NOT NULL OR (SELECT w.written FROM queen._written_since(rules.queue_id, scan.scanned_to) w))
     LOOP
@@ -38,7 +39,7 @@ BEGIN
         LOOP
             r_queue.return_to := least(r_queue.return_to, r_part.last_write_at);
             RETURN QUERY SELECT r_queue.queue_id, r_part.id, r_part.oldest_live_at
-                WHERE (r_part.oldest_live_at >= r_queue.archive_before) IS NOT TRUE;
+            WHERE (r_part.oldest_live_at >= r_queue.archive_before) IS NOT TRUE;
         END LOOP;
         IF v_before = 'infinity' THEN
             PERFORM queen._store_maintenance_position('retention_size', r_queue.queue_id, r_queue.settings, r_queue.return_to);

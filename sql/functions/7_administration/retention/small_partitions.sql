@@ -1,5 +1,6 @@
 -- With a partition for each customer, most have only a few rows to delete at a time. These functions delete them from many
--- partitions with one set of statements. So few rows need not be hidden first, because pushes hardly wait for them.
+-- partitions with one set of statements. A large deletion first hides its rows, so that pushes need not wait for it.
+-- These few rows are deleted at once.
 
 -- Locks those of the partitions that no other transaction holds, and returns them. Read them in a later statement.
 CREATE OR REPLACE FUNCTION queen._try_lock_partitions(p_partition_ids uuid[]) RETURNS uuid[]
@@ -12,8 +13,8 @@ END $$;
  * Applies the rules of a queue to each partition in which they delete at most p_max_rows segments, 50 messages and 128 KiB.
  * Returns a row for each partition. The others, and those with hidden rows, are left unchanged and have the state more.
  *
- * Locks:     the caller holds the partition rows. Then as _retention_cuts, _keep_passed_positions, _apply_cuts and
- *            _empty_finished.
+ * Locks:     the caller holds the partition rows. Then the rows that it deletes, and without waiting the cursors
+ *            of idle groups and the subscriptions of those whose unread messages it deletes.
  * Isolation: READ COMMITTED.
  */
 CREATE OR REPLACE FUNCTION queen._cut_few_segments(p_partition_ids uuid[], r_rules queen.retention_cutoff_row, p_age_rule text, p_max_rows integer)
@@ -26,8 +27,8 @@ DECLARE
     r_cuts queen.retention_cut_row[];
     v_large uuid[] := ARRAY(SELECT p.id FROM queen.log_partitions p WHERE p.id = ANY (p_partition_ids) AND (p.reclaimed_to < p.log_start) IS TRUE);
 BEGIN
-    SELECT array_agg(c.partition_id) FILTER (WHERE c.is_small), array_agg(c.cut) FILTER (WHERE c.is_small),
-        v_large || array_agg(c.partition_id) FILTER (WHERE NOT c.is_small)
+    SELECT array_agg(cuts.partition_id) FILTER (WHERE cuts.is_small), array_agg(cuts.cut) FILTER (WHERE cuts.is_small),
+        v_large || array_agg(cuts.partition_id) FILTER (WHERE NOT cuts.is_small)
     INTO v_ids, r_cuts, v_large
     FROM (
         SELECT x.partition_id, x.cut, NOT bool_or((x.cut).clipped) OVER w AND sum((x.cut).frames) OVER w <= c_max_frames
@@ -35,22 +36,22 @@ BEGIN
         FROM queen._retention_cuts(ARRAY(SELECT unnest(p_partition_ids) EXCEPT SELECT unnest(v_large)), r_rules, p_age_rule,
             least(p_max_rows, c_max_frames), c_max_frames, p_no_lock => false) x
         WINDOW w AS (PARTITION BY x.partition_id)
-    ) c
-    WHERE CASE WHEN c.is_small AND EXISTS (
+    ) cuts
+    WHERE CASE WHEN cuts.is_small AND EXISTS (
             SELECT FROM queen.consumer_groups_metadata m WHERE m.queue_id = r_rules.queue_id AND m.passed_before IS NOT NULL)
-        THEN queen._keep_passed_positions(c.partition_id, r_rules.queue_id, c.boundary) ELSE true END;
+        THEN queen._keep_passed_positions(cuts.partition_id, r_rules.queue_id, cuts.boundary) ELSE true END;
     PERFORM queen._apply_cuts(r_rules.queue_id, v_ids, r_cuts, p_delete => true) WHERE v_ids IS NOT NULL;
     RETURN QUERY
-    SELECT u.id, coalesce(c.segments, 0)::integer, coalesce(c.frames, 0)::bigint,
-        CASE WHEN u.id = ANY (v_large) THEN 'more'
-            WHEN (p.oldest_live_at < r_rules.completed_before) IS NOT TRUE THEN 'done'
-            WHEN queen._has_segments_to_empty(u.id, r_rules.completed_before) THEN 'more'
+    SELECT given.id, coalesce(removed.segments, 0)::integer, coalesce(removed.frames, 0)::bigint,
+        CASE WHEN given.id = ANY (v_large) THEN 'more'
+            WHEN (part.oldest_live_at < r_rules.completed_before) IS NOT TRUE THEN 'done'
+            WHEN queen._has_segments_to_empty(given.id, r_rules.completed_before) THEN 'more'
             ELSE 'done' END
-    FROM unnest(p_partition_ids) u (id)
-    CROSS JOIN LATERAL (SELECT x.oldest_live_at FROM queen.log_partitions x WHERE x.id = u.id OFFSET 0) p
+    FROM unnest(p_partition_ids) given (id)
+    CROSS JOIN LATERAL (SELECT x.oldest_live_at FROM queen.log_partitions x WHERE x.id = given.id OFFSET 0) part
     LEFT JOIN (
         SELECT x.id, sum(x.segments) AS segments, sum(x.frames) AS frames FROM unnest(v_ids, r_cuts) x (id) GROUP BY x.id
-    ) c ON c.id = u.id;
+    ) removed ON removed.id = given.id;
 END $$;
 
 /*
@@ -66,11 +67,12 @@ LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     RETURN QUERY
     WITH cut AS MATERIALIZED (
-        SELECT p.*, e.*
-        FROM unnest(p_partition_ids, p_before) u (id, before)
-        CROSS JOIN LATERAL (SELECT x.ctid AS row, x.id, x.txns_start, x.txns_reclaimed_to FROM queen.log_partitions x WHERE x.id = u.id OFFSET 0) p
-        CROSS JOIN LATERAL queen._expired_hashes(p.id, p.txns_start, u.before, 20, 100) e
-        WHERE p.txns_reclaimed_to = p.txns_start AND e.hash_rows > 0 AND (e.first_at < u.before) IS NOT TRUE
+        SELECT part.*, expired.*
+        FROM unnest(p_partition_ids, p_before) given (id, before)
+        CROSS JOIN LATERAL (SELECT x.ctid AS row, x.id, x.txns_start, x.txns_reclaimed_to FROM queen.log_partitions x
+            WHERE x.id = given.id OFFSET 0) part
+        CROSS JOIN LATERAL queen._expired_hashes(part.id, part.txns_start, given.before, 20, 100) expired
+        WHERE part.txns_reclaimed_to = part.txns_start AND expired.hash_rows > 0 AND (expired.first_at < given.before) IS NOT TRUE
     ), deleted AS (
         DELETE FROM queen.log_txns t WHERE t.ctid = ANY (ARRAY(
             SELECT l.ctid FROM cut c CROSS JOIN LATERAL (
