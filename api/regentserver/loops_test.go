@@ -1,6 +1,7 @@
 package regentserver
 
 import (
+	"io/fs"
 	"log/slog"
 	"regexp"
 	"strconv"
@@ -16,8 +17,14 @@ import (
 
 func TestProcedureRegistersTheDefaultPeriods(t *testing.T) {
 	t.Parallel()
-	text, err := sql.Functions.ReadFile("functions/7_administration/maintenance/run_maintenance_v1.sql")
+	paths, err := fs.Glob(sql.Functions, "functions/7_administration/maintenance/*.sql")
 	require.NoError(t, err)
+	var text []byte
+	for _, path := range paths {
+		phase, err := sql.Functions.ReadFile(path)
+		require.NoError(t, err)
+		text = append(text, phase...)
+	}
 	ofProcedure := map[string]time.Duration{}
 	for _, task := range regexp.MustCompile(`log_register_task_v1\('(\w+)', (\d+)`).FindAllStringSubmatch(string(text), -1) {
 		ms, err := strconv.Atoi(task[2])

@@ -3,7 +3,8 @@
  * throughput series.
  *
  * Isolation: any; each STABLE helper reads one snapshot.
- * Bounds:    the flushes in the range, all dead letters, one row per queue and group, and as _busy_cursors.
+ * Bounds:    the flushes in the range, all dead letters, one row per queue and group, and the cursors of all queues,
+ *            except in finished ranges.
  * Raises:    QN403 unless the session may act for the default tenant.
  */
 CREATE OR REPLACE FUNCTION queen.get_status_v1(

@@ -64,7 +64,8 @@ END $$;
  * holds no lease and has been inactive. A server marks a group whose pops are waiting as active once a minute. A task whose
  * jobs are not due yet needs no worker.
  *
- * Bounds:    a few lookups for each task, and the tasks of each worker; as _count_canceled for one without a worker.
+ * Bounds:    a few lookups for each task, and the tasks of each worker; for one without a worker that has at most 1,000
+ *            jobs, its cancellations.
  */
 CREATE OR REPLACE FUNCTION queen._task_states(p_tenant_id uuid) RETURNS TABLE (
     queue_id uuid, queue text, consumer_group text, paused boolean, workers bigint, running bigint, without_worker boolean,

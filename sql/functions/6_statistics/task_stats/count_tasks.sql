@@ -2,7 +2,7 @@
  * Stores the counts of the tasks among the queues that a refresh has counted, and of those that have none yet.
  *
  * Locks:     the caller holds the advisory lock of the statistics refresh.
- * Bounds:    one row for each task, and as _count_task for the counted ones.
+ * Bounds:    one row for each task; for each counted one, the partitions that have no valid count of its jobs.
  */
 CREATE OR REPLACE FUNCTION queen._store_task_counts(p_at timestamptz) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$

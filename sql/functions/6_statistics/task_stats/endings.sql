@@ -47,7 +47,7 @@ $$;
  * in its status.
  *
  * Locks:     the caller holds the advisory lock of the statistics refresh.
- * Bounds:    the cancellations and expiries of the jobs, and as _gaps.
+ * Bounds:    the cancellations and expiries of the jobs, and their segments up to the partition's last gap.
  */
 CREATE OR REPLACE FUNCTION queen._add_passed_jobs(r_rows queen.ended_attempts[]) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$

@@ -2,8 +2,9 @@
  * Does one of four things for a partition of a compacted queue: indexes new keys, merges empty segments, rewrites
  * segments without their obsolete frames, or prunes keys below the log start.
  *
- * Locks:     tries advisory lock 737001 in shared mode (an exclusive holder stops this step); then as _index_keys,
- *            _merge_next_emptied, _rewrite_segments or _prune_keys. Waits at most 1 s, or 1 ms without p_wait.
+ * Locks:     tries advisory lock 737001 in shared mode (an exclusive holder stops this step); the partition row; its
+ *            row of log_compaction, SKIP LOCKED; to rewrite segments, also the cursors that have not passed them, SKIP
+ *            LOCKED. Waits at most 1 s, or 1 ms without p_wait.
  * Isolation: READ COMMITTED only: results are rechecked after locking.
  * Bounds:    p_max_frames frames (three times as many when indexing) or 16 MiB, in whole segments; 5000 keys.
  * Raises:    QN403 unless the session may act for the default tenant; QN400 at another isolation level; 55P03 if a

@@ -23,7 +23,8 @@ $$;
  * in that way, without a limit, so a job that takes longer than the time between deployments would otherwise go unnoticed.
  *
  * Isolation: any; one statement.
- * Bounds:    one scan of the open messages, and as _busy_cursors if a task is ordered.
+ * Bounds:    one scan of the open messages; if a task is ordered, also the cursors of all queues, except in finished
+ *            ranges.
  */
 CREATE OR REPLACE FUNCTION queen._doctor_interrupted_jobs(p_tenant_id uuid) RETURNS SETOF queen.doctor_row
 LANGUAGE sql VOLATILE AS $$

@@ -6,7 +6,8 @@
  *
  * Locks:     the positions of the scanned queues.
  * Isolation: READ COMMITTED.
- * Bounds:    two index lookups per queue with a limit; as _over_size for the partitions up to _written_range_end.
+ * Bounds:    two index lookups per queue with a limit, and the sizes of the partitions that were written up to
+ *            _written_range_end.
  */
 CREATE OR REPLACE FUNCTION queen._scan_sizes(
     r_rules queen.retention_cutoff_row[],
