@@ -16,8 +16,8 @@ END $$;
  * Takes the locks for writing a query's state in a partition and for pushing to the given sinks. Returns the name of
  * the source queue.
  *
- * Locks:     the query FOR KEY SHARE, against a reset; _stream_state_lock; then as _lock_transaction, whose lock on
- *            the source partition excludes its deletion.
+ * Locks:     the query FOR KEY SHARE, against a reset; _stream_state_lock; missing queues and partitions; then the
+ *            partitions in id order. The lock on the source partition excludes its deletion.
  * Isolation: READ COMMITTED only.
  * Raises:    QN404 unless the partition and the query belong to the tenant.
  */
@@ -25,8 +25,8 @@ CREATE OR REPLACE FUNCTION queen._lock_stream_state(
     p_tenant_id uuid,
     p_query_id uuid,
     p_partition_id uuid,
-    p_sink_queues text[],
-    p_sink_partitions text[]
+    p_sink_queues text[] DEFAULT NULL,
+    p_sink_partitions text[] DEFAULT NULL
 ) RETURNS text
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN

@@ -70,35 +70,37 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._page_messages(p_tenant_id uuid, p_runs queen._job_run[]) RETURNS queen._job_columns
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    r queen._job_columns;
+    r_columns queen._job_columns;
 BEGIN
-    SELECT array_agg(queen._original_id(j.id, queen._job_headers(j.partition_id, j.consumer_group, j.state, j.at))),
-        array_agg(j.key), array_agg(j.priority), array_agg(j.created_at),
-        array_agg(queen._encode_reference(p_runs[1].queue, j.partition, j.id, j.at, j.deliver_at))
-    INTO r.ids, r.keys, r.priorities, r.enqueued_at, r.refs
+    SELECT array_agg(queen._original_id(job.id, queen._job_headers(job.partition_id, job.consumer_group, job.state, job.at))),
+        array_agg(job.key), array_agg(job.priority), array_agg(job.created_at),
+        array_agg(queen._encode_reference(p_runs[1].queue, job.partition, job.id, job.at, job.deliver_at))
+    INTO r_columns.ids, r_columns.keys, r_columns.priorities, r_columns.enqueued_at, r_columns.refs
     FROM (
-        SELECT m.at, coalesce(t.transaction_id, m.id) AS id, coalesce(t.updated_at, m.created_at) AS created_at, k.*,
-            least(greatest(t.deliver_at, 'epoch'), '2200-01-01Z') AS deliver_at, u.partition_id, u.consumer_group, u.state
-        FROM unnest(p_runs) WITH ORDINALITY u
-        LEFT JOIN LATERAL queen._run_timer(p_tenant_id, u.state, u.queue, u.name) t ON true
+        SELECT message.at, coalesce(timer.transaction_id, message.id) AS id,
+            coalesce(timer.updated_at, message.created_at) AS created_at, placement.*,
+            least(greatest(timer.deliver_at, 'epoch'), '2200-01-01Z') AS deliver_at, run.partition_id,
+            run.consumer_group, run.state
+        FROM unnest(p_runs) WITH ORDINALITY run
+        LEFT JOIN LATERAL queen._run_timer(p_tenant_id, run.state, run.queue, run.name) timer ON true
         CROSS JOIN LATERAL (
-            SELECT n.partition, queen._job_key(n.partition) AS key, queen._job_priority(n.partition, t.headers) AS priority
-            FROM (SELECT coalesce(t.partition, u.name)) n (partition) OFFSET 0) k
+            SELECT n.partition, queen._job_key(n.partition) AS key, queen._job_priority(n.partition, timer.headers) AS priority
+            FROM (SELECT coalesce(timer.partition, run.name)) n (partition) OFFSET 0) placement
         LEFT JOIN LATERAL (
             SELECT x.at, coalesce(max(x.letter_id), max(x.id)) AS id, max(x.created_at) AS created_at
             FROM (
-                SELECT o.at, NULL AS letter_id, NULL AS id, NULL::timestamptz AS created_at FROM queen._each_offset(u.offsets) o
+                SELECT o.at, NULL AS letter_id, NULL AS id, NULL::timestamptz AS created_at FROM queen._each_offset(run.offsets) o
                 UNION ALL
                 SELECT d."offset", d.transaction_id, NULL, NULL FROM queen.log_dlq d
-                WHERE u.state = 'dead_letter' AND d.partition_id = u.partition_id AND d."offset" >= lower(u.offsets)
-                  AND d."offset" < upper(u.offsets) AND d."offset" <@ u.offsets AND d.consumer_group = u.consumer_group
+                WHERE run.state = 'dead_letter' AND d.partition_id = run.partition_id AND d."offset" >= lower(run.offsets)
+                  AND d."offset" < upper(run.offsets) AND d."offset" <@ run.offsets AND d.consumer_group = run.consumer_group
                 UNION ALL
-                SELECT i.at, NULL, i.id, i.created_at FROM queen._stored_ids(u.partition_id, u.offsets) i
+                SELECT i.at, NULL, i.id, i.created_at FROM queen._stored_ids(run.partition_id, run.offsets) i
             ) x
-            GROUP BY x.at) m ON true
-        ORDER BY u.ordinality, m.at
-    ) j;
-    RETURN r;
+            GROUP BY x.at) message ON true
+        ORDER BY run.ordinality, message.at
+    ) job;
+    RETURN r_columns;
 END $$;
 
 -- Returns the ids and times of those offsets whose messages are stored. It reads each segment once. The function is inlined.
@@ -121,7 +123,7 @@ $$;
 CREATE OR REPLACE FUNCTION queen._arrival_columns(p_part text, p_queue_id uuid, r_run queen._job_run) RETURNS queen._job_columns
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    r queen._job_columns;
+    r_columns queen._job_columns;
 BEGIN
     SELECT array_agg(queen._django_task(a.payload)) FILTER (WHERE p_part = 'names'),
         array_agg(queen._queryable(a.payload)) FILTER (WHERE p_part = 'payloads'),
@@ -129,7 +131,8 @@ BEGIN
         array_agg(queen._arrival_reference(r_run.queue, a)) FILTER (WHERE p_part = 'messages'),
         array_agg(queen._job_key(a.key)), array_agg(queen._job_priority('Default', a.headers)), array_agg(a.id::text), array_agg(a.enqueued_at),
         array_agg(0), array_agg(CASE WHEN r_run.state = 'canceled' THEN a.canceled_at END)
-    INTO r.names, r.payloads, r.parents, r.refs, r.keys, r.priorities, r.ids, r.enqueued_at, r.attempts, r.finished_at
+    INTO r_columns.names, r_columns.payloads, r_columns.parents, r_columns.refs, r_columns.keys, r_columns.priorities,
+        r_columns.ids, r_columns.enqueued_at, r_columns.attempts, r_columns.finished_at
     FROM queen._arrivals_at(p_queue_id, r_run.offsets) a;
-    RETURN r;
+    RETURN r_columns;
 END $$;

@@ -3,7 +3,7 @@
  * queues without ranges are joined together, so that the planner can scan the cursors if that is cheaper.
  *
  * Isolation: any; one snapshot.
- * Bounds:    the cursors of the queues without ranges, and as _leased_cursors for the others.
+ * Bounds:    the cursors of the queues without ranges; of the others, the cursors and open messages in _scanned_ranges.
  */
 CREATE OR REPLACE FUNCTION queen._busy_cursors(p_now timestamptz) RETURNS SETOF queen.log_consumers
 LANGUAGE plpgsql STABLE ROWS 100
@@ -20,6 +20,13 @@ BEGIN
     CROSS JOIN LATERAL queen._leased_cursors(q.id, p_group => NULL, p_now => p_now) x
     WHERE (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = x.partition_id) = q.id;
 END $$;
+
+-- Reports whether a message that has been delivered so often is stuck, whatever its lease. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._are_many_deliveries(p_deliveries integer) RETURNS boolean
+LANGUAGE sql STABLE AS $$
+    SELECT queen._why_stuck(p_deliveries => p_deliveries,
+        p_lease_expires_at => NULL, p_timed_out => NULL, p_stalled_since => NULL, p_at => NULL) IS NOT NULL
+$$;
 
 /*
  * Returns the cursors of all live queues whose next message has had enough deliveries to be stuck. Of a queue with
@@ -38,40 +45,39 @@ DECLARE
 BEGIN
     RETURN QUERY
     SELECT x.* FROM queen.log_partitions p JOIN queen.log_consumers x ON x.partition_id = p.id
-    WHERE p.queue_id = ANY (r_queues.whole) AND queen._why_stuck(p_lease_expires_at => NULL, p_timed_out => NULL, p_stalled_since => NULL,
-        p_deliveries => x.attempt_count, p_at => NULL) IS NOT NULL;
+    WHERE p.queue_id = ANY (r_queues.whole) AND queen._are_many_deliveries(x.attempt_count);
     PERFORM set_config('enable_seqscan', 'off', true);
     RETURN QUERY
-    SELECT c.*
-    FROM queen.queues q
+    SELECT cursors.*
+    FROM queen.queues queue
     CROSS JOIN LATERAL (
-        SELECT ARRAY(SELECT g.consumer_group FROM queen.group_controls g WHERE g.queue_id = q.id AND g.paused_at IS NOT NULL)
+        SELECT ARRAY(SELECT g.consumer_group FROM queen.group_controls g WHERE g.queue_id = queue.id AND g.paused_at IS NOT NULL)
         OFFSET 0
     ) paused (groups)
     CROSS JOIN LATERAL (
         -- Sort first, so that only the partitions of the first cursors are looked up.
-        SELECT f.partition_id, f.consumer_group
+        SELECT ranked.partition_id, ranked.consumer_group
         FROM (
-            SELECT k.* FROM queen._scanned_ranges(q.id, p_group => NULL) r
+            SELECT failing.* FROM queen._scanned_ranges(queue.id, p_group => NULL) scanned
             CROSS JOIN LATERAL (
                 SELECT x.partition_id, x.consumer_group, x.attempt_offset, x.attempt_count FROM queen.log_consumers x
-                WHERE x.partition_id >= r.first_id AND x.partition_id < r.next_id AND x.attempt_offset > x.committed
-                  AND queen._why_stuck(p_lease_expires_at => NULL, p_timed_out => NULL, p_stalled_since => NULL,
-                      p_deliveries => x.attempt_count, p_at => NULL) IS NOT NULL
+                WHERE x.partition_id >= scanned.first_id AND x.partition_id < scanned.next_id AND x.attempt_offset > x.committed
+                  AND queen._are_many_deliveries(x.attempt_count)
                   AND x.consumer_group <> ALL (paused.groups)
                 OFFSET 0
-            ) k
-            ORDER BY k.attempt_count DESC, k.partition_id, k.consumer_group
+            ) failing
+            ORDER BY failing.attempt_count DESC, failing.partition_id, failing.consumer_group
             OFFSET 0
-        ) f
-        WHERE (SELECT p.queue_id = q.id AND f.attempt_offset >= p.log_start FROM queen.log_partitions p WHERE p.id = f.partition_id)
+        ) ranked
+        WHERE (SELECT p.queue_id = queue.id AND ranked.attempt_offset >= p.log_start FROM queen.log_partitions p
+            WHERE p.id = ranked.partition_id)
         LIMIT 100
     ) worst
     CROSS JOIN LATERAL (
         SELECT * FROM queen.log_consumers x WHERE x.partition_id = worst.partition_id AND x.consumer_group = worst.consumer_group
         OFFSET 0
-    ) c
-    WHERE q.id = ANY (r_queues.ranged) AND q.paused_at IS NULL;
+    ) cursors
+    WHERE queue.id = ANY (r_queues.ranged) AND queue.paused_at IS NULL;
 END $$;
 
 -- Returns the live queues without ranges, and those with ranges.

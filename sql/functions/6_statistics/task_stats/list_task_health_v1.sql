@@ -2,7 +2,8 @@
  * Returns the health of tasks for Prometheus. Of the tasks of different tenants that have the same name, it takes the worst,
  * and adds up their jobs.
  *
- * Bounds:    as _task_states and _task_health; one row for each group, and the functions of p_max_rows tasks.
+ * Bounds:    the stored counts, recent history and workers of each task; one row for each group, and the functions of
+ *            p_max_rows tasks.
  */
 CREATE OR REPLACE FUNCTION queen.list_task_health_v1(p_max_rows integer DEFAULT 1000) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER
@@ -26,7 +27,7 @@ BEGIN
             FROM queen._judged_tasks(v_tenant) x ORDER BY x.queue, (x.health).affected DESC, (x.health).delay_seconds DESC) t
         CROSS JOIN LATERAL (
             SELECT coalesce(sum(h.canceled), 0) AS canceled, coalesce(sum(h.expired), 0) AS expired, coalesce(sum(h.deleted), 0) AS deleted
-            FROM queen.task_history h WHERE h.subject_id = ANY (t.queue_ids) AND h.step_seconds = 0) e
+            FROM queen.task_history h WHERE h.subject_id = ANY (t.queue_ids) AND h.step_seconds = queen._totals_step()) e
         ORDER BY (t.health).affected DESC, t.due_or_running > 0 DESC, t.lag_seconds DESC, t.queue
         LIMIT greatest(p_max_rows, 0)));
 END $$;

@@ -2,7 +2,7 @@
  * Returns the series of tasks for Prometheus. Like list_lag_v1, it merges the queues of different tenants that have the
  * same name. p_bounds must be among _duration_bounds.
  *
- * Bounds:    as _task_states, and the histograms of p_max_rows tasks.
+ * Bounds:    a few lookups for each task, the tasks of each worker, and the histograms of p_max_rows tasks.
  */
 CREATE OR REPLACE FUNCTION queen.list_task_metrics_v1(p_bounds double precision[], p_max_rows integer DEFAULT 1000)
 RETURNS SETOF queen.task_metrics_row
@@ -21,7 +21,8 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
             count(*) OVER () AS series
         FROM queen._task_states(CASE WHEN NOT queen._sees_all_tenants()
             THEN nullif(queen._current_tenant(), '00000000-0000-0000-0000-000000000001') END) s
-        LEFT JOIN LATERAL (SELECT * FROM queen.task_history x WHERE x.subject_id = s.queue_id AND x.step_seconds = 0 OFFSET 0) h ON true
+        LEFT JOIN LATERAL (SELECT * FROM queen.task_history x
+            WHERE x.subject_id = s.queue_id AND x.step_seconds = queen._totals_step() OFFSET 0) h ON true
         GROUP BY s.queue
         ORDER BY without_worker DESC, completed DESC, s.queue
         LIMIT greatest(p_max_rows, 0)

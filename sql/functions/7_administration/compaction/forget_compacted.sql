@@ -9,7 +9,7 @@
 CREATE OR REPLACE FUNCTION queen._forget_compacted(p_partition_id uuid, p_offsets int8multirange) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r record;
+    r_gap record;
 BEGIN
     IF NOT EXISTS (
         SELECT FROM queen.log_outcomes x WHERE x.partition_id = p_partition_id
@@ -22,23 +22,32 @@ BEGIN
     END IF;
     PERFORM queen._delete_outputs(array_agg(p_partition_id), array_agg(lower(u)), array_agg(upper(u)), p_group => NULL, p_max => NULL)
     FROM unnest(queen._unneeded_outputs(p_partition_id, p_offsets)) u;
-    FOR r IN SELECT lower(gap) AS first, upper(gap) AS below FROM unnest(p_offsets) gap LOOP
+    FOR r_gap IN SELECT lower(gap) AS first, upper(gap) AS below FROM unnest(p_offsets) gap LOOP
         DELETE FROM queen.log_cancellations d WHERE d.ctid = ANY (ARRAY(
             SELECT x.ctid FROM queen.log_cancellations x
-            WHERE x.partition_id = p_partition_id AND x."offset" >= r.first AND x."offset" < r.below
+            WHERE x.partition_id = p_partition_id AND x."offset" >= r_gap.first AND x."offset" < r_gap.below
               AND NOT queen._job_goes_on(p_partition_id, x."offset")
             FOR UPDATE SKIP LOCKED));
-        -- The last run may end behind the gap. A run goes when it has no message left.
+        -- An outcome covers a run of offsets, and is deleted when none of them has a message. The last run may end behind
+        -- the gap.
         DELETE FROM queen.log_outcomes d WHERE d.ctid = ANY (ARRAY(
-            SELECT o.ctid FROM queen.log_consumers c CROSS JOIN LATERAL (
-                SELECT x.ctid FROM queen.log_outcomes x
-                WHERE x.partition_id = p_partition_id AND x.consumer_group = c.consumer_group AND x."offset" >= r.first
-                  AND x."offset" <= coalesce((SELECT y."offset" FROM queen._outcome_at(p_partition_id, c.consumer_group, r.below - 1) y), r.below - 1)
-                  AND (coalesce(x.first_offset, x."offset") >= r.first AND x."offset" < r.below OR (
-                      SELECT m.at > x."offset" FROM queen._message_offsets(p_partition_id, c.consumer_group, coalesce(x.first_offset, x."offset"), 1) m))
-                  AND NOT queen._job_goes_on(p_partition_id, x."offset")
-                FOR UPDATE SKIP LOCKED) o
-            WHERE c.partition_id = p_partition_id));
+            SELECT emptied.ctid
+            FROM queen.log_consumers reader
+            CROSS JOIN LATERAL (
+                SELECT run.ctid FROM queen.log_outcomes run
+                WHERE run.partition_id = p_partition_id AND run.consumer_group = reader.consumer_group
+                  AND run."offset" >= r_gap.first
+                  AND run."offset" <= coalesce((
+                      SELECT last_run."offset" FROM queen._outcome_at(p_partition_id, reader.consumer_group, r_gap.below - 1) last_run
+                  ), r_gap.below - 1)
+                  AND (coalesce(run.first_offset, run."offset") >= r_gap.first AND run."offset" < r_gap.below OR (
+                      SELECT first_stored.at > run."offset"
+                      FROM queen._message_offsets(p_partition_id, reader.consumer_group,
+                          coalesce(run.first_offset, run."offset"), 1) first_stored))
+                  AND NOT queen._job_goes_on(p_partition_id, run."offset")
+                FOR UPDATE SKIP LOCKED
+            ) emptied
+            WHERE reader.partition_id = p_partition_id));
     END LOOP;
     PERFORM queen._forget_references(array_agg(p_partition_id), array_agg(lower(gap)), array_agg(upper(gap))) FROM unnest(p_offsets) gap;
 END $$;
@@ -54,11 +63,16 @@ DECLARE
 BEGIN
     RETURN (
         WITH shared AS (
-            SELECT DISTINCT o.replaced_by AS at
-            FROM unnest(v_groups) g, unnest(p_removed) gap, unnest(ARRAY[lower(gap), upper(gap) - 1]) e, queen._outcome_at(p_partition_id, g, e) o
-            WHERE o.replaced_by BETWEEN o.first_offset AND o."offset")
-        SELECT p_removed + coalesce(range_agg(queen._just(s.at)), '{}') - coalesce(range_agg(queen._just(s.at)) FILTER (WHERE EXISTS (
-            SELECT FROM unnest(v_groups) g, queen._outcome_at(p_partition_id, g, s.at) o, queen._message_offsets(p_partition_id, g, o.first_offset, 1) m
-            WHERE o.replaced_by = s.at AND m.at <= o."offset")), '{}')
-        FROM shared s);
+            SELECT DISTINCT outcome.replaced_by AS at
+            FROM unnest(v_groups) group_name, unnest(p_removed) gap, unnest(ARRAY[lower(gap), upper(gap) - 1]) edge,
+                queen._outcome_at(p_partition_id, group_name, edge) outcome
+            WHERE outcome.replaced_by BETWEEN outcome.first_offset AND outcome."offset")
+        SELECT p_removed + coalesce(range_agg(queen._just(shared.at)), '{}')
+            -- An output stays while one of the jobs that share it is still stored.
+            - coalesce(range_agg(queen._just(shared.at)) FILTER (WHERE EXISTS (
+                SELECT FROM unnest(v_groups) group_name,
+                    queen._outcome_at(p_partition_id, group_name, shared.at) outcome,
+                    queen._message_offsets(p_partition_id, group_name, outcome.first_offset, 1) first_stored
+                WHERE outcome.replaced_by = shared.at AND first_stored.at <= outcome."offset")), '{}')
+        FROM shared);
 END $$;

@@ -2,8 +2,9 @@
  * Does one of four things for a partition of a compacted queue: indexes new keys, merges empty segments, rewrites
  * segments without their obsolete frames, or prunes keys below the log start.
  *
- * Locks:     tries advisory lock 737001 in shared mode (an exclusive holder stops this step); then as _index_keys,
- *            _merge_next_emptied, _rewrite_segments or _prune_keys. Waits at most 1 s, or 1 ms without p_wait.
+ * Locks:     tries advisory lock 737001 in shared mode (an exclusive holder stops this step); the partition row; its
+ *            row of log_compaction, SKIP LOCKED; to rewrite segments, also the cursors that have not passed them, SKIP
+ *            LOCKED. Waits at most 1 s, or 1 ms without p_wait.
  * Isolation: READ COMMITTED only: results are rechecked after locking.
  * Bounds:    p_max_frames frames (three times as many when indexing) or 16 MiB, in whole segments; 5000 keys.
  * Raises:    QN403 unless the session may act for the default tenant; QN400 at another isolation level; 55P03 if a
@@ -74,7 +75,8 @@ COMMENT ON FUNCTION queen.log_compact_step_v1(uuid, integer, timestamptz, boolea
  * Schedules the next compaction of a partition for the time when its first obsolete frame or tombstone can be
  * removed. Returns true if no other work remains now.
  *
- * Locks:     as _try_lock_compaction; does nothing if they are unavailable.
+ * Locks:     the partition row FOR KEY SHARE, then its row of log_compaction FOR UPDATE, both SKIP LOCKED. It does
+ *            nothing if they are unavailable.
  * Isolation: READ COMMITTED.
  * Bounds:    the dirty segments of the partition, up to the first with an obsolete frame.
  */

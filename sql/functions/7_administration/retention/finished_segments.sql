@@ -12,7 +12,7 @@
  * p_before is the cutoff of completedRetentionSeconds. Jobs always end slightly out of order, so a first segment that is
  * finished may delay the others by a 24th of the retention period.
  *
- * Bounds:    as _read_positions.
+ * Bounds:    the partition's cursors and the queue's subscriptions.
  */
 CREATE OR REPLACE FUNCTION queen._may_empty_to(r_part queen.log_partitions, p_before timestamptz) RETURNS bigint
 LANGUAGE plpgsql STABLE AS $$
@@ -93,17 +93,18 @@ END $$;
 /*
  * The part of a retention step that empties and merges segments. Returns r_out with what it has removed.
  *
- * Locks:     the caller holds the partition row. It is locked FOR UPDATE SKIP LOCKED, which excludes new cursors.
- *            Then as _remove_messages.
+ * Locks:     the caller holds the partition row. It is locked FOR UPDATE SKIP LOCKED, which excludes new cursors. Then
+ *            one row of sink_losses per sink, and the records of the jobs, SKIP LOCKED.
  * Isolation: READ COMMITTED. One statement reads the cursors and their open messages, because a seek can reset both at any time.
- * Bounds:    as _examine_segments. Pushes wait for the step, so it stops at 10,000 messages or 16 MiB.
+ * Bounds:    p_max_rows new segments and as many kept ones, each with three index lookups per group and its outcomes.
+ *            Pushes wait for the step, so it stops at 10,000 messages or 16 MiB.
  */
 CREATE OR REPLACE FUNCTION queen._empty_finished(
     r_part queen.log_partitions, p_before timestamptz, p_max_rows integer, r_out queen.retention_step_row
 ) RETURNS queen.retention_step_row
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r record;
+    r_segment record;
     v_examined_to bigint := greatest(r_part.examined_to, r_part.log_start);
     v_merged_to bigint := greatest(r_part.gaps_merged_to, r_part.log_start);
     v_finished bigint[];
@@ -113,23 +114,24 @@ BEGIN
         RETURN r_out;
     END IF;
     -- A loop, so that it can stop at either limit.
-    FOR r IN
+    FOR r_segment IN
         SELECT s.* FROM queen._may_empty_to(r_part, p_before) u (upto)
         CROSS JOIN LATERAL (SELECT * FROM queen._examine_segments(r_part, u.upto, p_before, p_max_rows) OFFSET 0) s
     LOOP
-        r_out.done := r_out.done AND r.end_offset < v_examined_to AND r.needed_at IS NOT NULL;
-        v_examined_to := greatest(v_examined_to, r.end_offset + 1);
-        IF r.needed_at IS NOT NULL THEN
+        r_out.done := r_out.done AND r_segment.end_offset < v_examined_to AND r_segment.needed_at IS NOT NULL;
+        v_examined_to := greatest(v_examined_to, r_segment.end_offset + 1);
+        IF r_segment.needed_at IS NOT NULL THEN
             -- With a retention of seconds, a job that has waited for days is not examined in every run.
             INSERT INTO queen.log_kept_segments (partition_id, base_offset, needed_at)
-            VALUES (r_part.id, r.base_offset,
-                greatest(r.needed_at, CASE WHEN p_before < clock_timestamp() THEN p_before + least((clock_timestamp() - r.created_at) / 100, '1 hour') END))
+            VALUES (r_part.id, r_segment.base_offset,
+                greatest(r_segment.needed_at, CASE WHEN p_before < clock_timestamp()
+                    THEN p_before + least((clock_timestamp() - r_segment.created_at) / 100, '1 hour') END))
             ON CONFLICT (partition_id, base_offset) DO UPDATE SET needed_at = excluded.needed_at;
         ELSE
-            v_finished := array_append(v_finished, r.base_offset);
+            v_finished := array_append(v_finished, r_segment.base_offset);
             r_out.segments := r_out.segments + 1;
-            r_out.frames := r_out.frames + r.frames;
-            r_out.bytes := r_out.bytes + r.bytes;
+            r_out.frames := r_out.frames + r_segment.frames;
+            r_out.bytes := r_out.bytes + r_segment.bytes;
             EXIT WHEN r_out.segments >= p_max_rows OR r_out.frames >= 10000 OR r_out.bytes >= 16777216;
         END IF;
     END LOOP;
@@ -152,7 +154,8 @@ END $$;
 /*
  * Empties the segments that begin at p_bases, which have p_frames and p_bytes in all, and deletes the records of their jobs.
  *
- * Locks:     the caller holds the partition row. Then as _record_sink_losses and _forget_compacted.
+ * Locks:     the caller holds the partition row. Then one row of sink_losses per sink, and the records of the jobs,
+ *            SKIP LOCKED.
  */
 CREATE OR REPLACE FUNCTION queen._remove_messages(r_part queen.log_partitions, p_bases bigint[], p_frames bigint, p_bytes bigint)
 RETURNS void

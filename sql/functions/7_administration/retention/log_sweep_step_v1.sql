@@ -4,9 +4,10 @@
  * A partition that one transaction after another locks would never be free for log_sweep_many_step_v1, so this step can
  * wait for it. It holds no other partition meanwhile, and so cannot deadlock.
  *
- * Locks:     as _retention_step or log_purge_hashes_step_v1. Waits up to 1 s with p_wait, and otherwise 1 ms.
+ * Locks:     tries advisory lock 737001 in shared mode (an exclusive holder stops this step); the hidden segment or
+ *            hash rows; then the partition row. Waits up to 1 s with p_wait, and otherwise 1 ms.
  * Isolation: READ COMMITTED only.
- * Bounds:    as those steps.
+ * Bounds:    p_max_rows (1 to 10000) segments or hash rows hidden, and as many deleted.
  * Raises:    QN403 unless the session may act for the default tenant; QN400 at another isolation level, or for an
  *            unknown phase.
  */
@@ -21,6 +22,7 @@ LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 AS $$
 DECLARE
+    c_hash_phase CONSTANT integer := 2;
     r_rules queen.retention_cutoff_row := queen._sweep_rules(p_phase,
         (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = p_partition_id), p_now);
     v_timeout text := queen._limit_lock_wait(CASE WHEN p_wait THEN '1s' ELSE '1ms' END);
@@ -29,18 +31,15 @@ DECLARE
     v_state text;
 BEGIN
     BEGIN
-        IF r_rules.queue_id IS NOT NULL AND p_phase = 2 THEN
+        IF r_rules.queue_id IS NOT NULL AND p_phase = c_hash_phase THEN
             SELECT * INTO r_step FROM queen.log_purge_hashes_step_v1(p_partition_id, r_rules.hashes_before, v_rows);
         ELSIF r_rules.queue_id IS NOT NULL THEN
-            r_step := queen._retention_step(p_partition_id, r_rules.age_before, r_rules.completed_before,
-                r_rules.max_bytes, r_rules.max_messages,
-                r_rules.idle_groups, r_rules.idle_before, v_rows, CASE p_phase WHEN 1 THEN 'retention' ELSE 'max_wait_time_eviction' END,
-                r_rules.archive_before);
+            r_step := queen._retention_step(p_partition_id, r_rules, v_rows, queen._age_rule_of(p_phase));
         END IF;
         v_state := CASE WHEN r_step.done THEN 'done'
             WHEN greatest(r_step.segments, r_step.reclaimed) >= v_rows THEN 'more'
             -- A purge also has a limit on ids, and the deletion of jobs has limits on their number and size.
-            WHEN p_phase = 2 AND r_step.frames >= 10 * v_rows THEN 'more'
+            WHEN p_phase = c_hash_phase AND r_step.frames >= 10 * v_rows THEN 'more'
             WHEN r_rules.completed_before IS NOT NULL AND (r_step.frames >= 10000 OR r_step.bytes >= 16777216) THEN 'more'
             ELSE 'caught_up' END;
     EXCEPTION WHEN lock_not_available THEN
