@@ -1,7 +1,8 @@
 /*
  * Completes a lease in all its partitions.
  *
- * Locks:     cursors in partition order; waits as ack_v1.
+ * Locks:     the cursors in partition order, or the open messages. Waits at most 5 s, or the caller's lock_timeout if that is
+ *            shorter.
  * Isolation: READ COMMITTED only.
  */
 CREATE OR REPLACE FUNCTION queen.ack_lease_v1(p_lease_id text, p_group text DEFAULT NULL) RETURNS SETOF queen.ack_row

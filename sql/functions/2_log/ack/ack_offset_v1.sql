@@ -5,7 +5,8 @@
  * If the setting regent.output_follows names the lease, it first reserves the output, and if it is none, no output follows.
  * It is a setting because a function in the SQL reference gains no parameter.
  *
- * Locks:     as _reserve_output; the cursor, FOR UPDATE; waits as ack_v1.
+ * Locks:     the key-value rows of the outputs that it reserves or awaits; then the cursor or the open messages, FOR UPDATE.
+ *            Waits at most 5 s, or the caller's lock_timeout if that is shorter.
  * Isolation: READ COMMITTED only.
  * Raises:    QN400 for a NULL argument or another isolation level; QN409 if the lease is not active, or the offset is
  *            already completed or beyond the lease.

@@ -2,7 +2,7 @@
  * Gives the open messages of a lease up to p_offset, or all if that is NULL, one status. The result is for element
  * p_item of a completion; it is NULL if p_skip_locked prevented the ack. A NULL p_tenant_id matches any tenant.
  *
- * Locks:     as _ack_open_messages.
+ * Locks:     the cursor FOR UPDATE, unless p_status is completed; then the messages, in offset order.
  */
 CREATE OR REPLACE FUNCTION queen._ack_open_lease(
     p_tenant_id uuid,

@@ -1,9 +1,9 @@
 /*
  * Applies any acks of one (partition, group, lease) and returns one result per item.
  *
- * Locks:     the cursor, FOR UPDATE; or as _ack_open_messages.
+ * Locks:     the cursor, FOR UPDATE. For an open lease, the cursor only if an item is not completed, and then the messages.
  * Isolation: READ COMMITTED.
- * Bounds:    as _resolve_ids.
+ * Bounds:    the leased batch, or without a lease 1000 sidecar rows above the cursor; if an id is missing, 1000 more below it.
  */
 CREATE OR REPLACE FUNCTION queen._apply_acks(r_ack queen._ack_request) RETURNS SETOF queen.ack_row
 LANGUAGE plpgsql VOLATILE AS $$

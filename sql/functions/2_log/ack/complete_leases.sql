@@ -2,7 +2,8 @@
  * Completes leases of both kinds, and returns a row for each element, even if it is invalid or repeats an earlier
  * completion. With p_skip_locked, an element whose cursor or message is locked has no row. Otherwise the call waits.
  *
- * Locks:     as _advance_cursors, or without p_skip_locked as _lock_leases; then as _ack_open_lease.
+ * Locks:     the cursors or open messages of the leases, FOR UPDATE. Where it waits, it takes the cursors in (partition, group)
+ *            order, and the open messages after them.
  * Isolation: READ COMMITTED.
  */
 CREATE OR REPLACE FUNCTION queen._complete_leases(

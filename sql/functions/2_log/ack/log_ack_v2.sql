@@ -3,7 +3,8 @@
  * (p_partition_ids[g], p_consumer_groups[g], p_lease_ids[g]); a NULL or empty lease id means none. With p_skip_locked,
  * groups whose cursor is locked return no rows and must be sent again.
  *
- * Locks:     cursors in (partition, group) order, FOR UPDATE, or as _ack_open_messages; never a partition row.
+ * Locks:     cursors in (partition, group) order, FOR UPDATE, each before its open messages. A completion of open messages locks
+ *            only those. Never a partition row.
  * Isolation: READ COMMITTED only.
  * Raises:    QN400 for mismatched arrays, an unknown status or an invalid delay.
  */

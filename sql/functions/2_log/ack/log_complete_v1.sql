@@ -3,9 +3,11 @@
  * partition has completed another lease. With p_skip_locked, an element whose cursor is locked, or appears earlier in
  * the call, has no row and must be sent again.
  *
- * Locks:     as _complete_leases.
+ * Locks:     the cursors or open messages of the leases, FOR UPDATE. Without p_skip_locked, it waits for the cursors in
+ *            (partition, group) order, and then for the open messages.
  * Isolation: READ COMMITTED only.
- * Raises:    as _check_positions; QN403 as _tenant.
+ * Raises:    QN400 for mismatched arrays, a NULL offset or another isolation level; QN403 for a tenant that the role may not
+ *            name.
  */
 CREATE OR REPLACE FUNCTION queen.log_complete_v1(
     p_partition_ids uuid[],

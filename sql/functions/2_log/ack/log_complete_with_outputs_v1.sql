@@ -1,9 +1,9 @@
 /*
  * Calls log_complete_v1, and stores the outputs of the messages that it completes. p_outputs is as in _accept_outputs.
  *
- * Locks:     as log_complete_v1, then as _store_outputs.
+ * Locks:     the cursors or open messages of the leases; then the key-value rows of the outputs, for which it waits 200 ms.
  * Isolation: READ COMMITTED only.
- * Raises:    as log_complete_v1; 55P03.
+ * Raises:    55P03 if an output stays locked; QN400 if p_outputs is no array; and the errors of log_complete_v1.
  */
 CREATE OR REPLACE FUNCTION queen.log_complete_with_outputs_v1(
     p_outputs jsonb,

@@ -4,7 +4,7 @@
  * tells whether the cursor has passed it.
  *
  * Locks:     the caller holds the cursor.
- * Bounds:    as _span_occurrences; if an id is missing, also 1000 sidecar rows below the cursor.
+ * Bounds:    the leased batch, or without a lease 1000 sidecar rows above the cursor; if an id is missing, 1000 more below it.
  */
 CREATE OR REPLACE FUNCTION queen._resolve_ids(
     p_partition_id uuid,

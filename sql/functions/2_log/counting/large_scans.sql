@@ -24,7 +24,7 @@ END $$;
  * are not current. Of a queue that is too large to scan they have about _max_listed_partitions, and the ranges that had
  * leases at their last count come first.
  *
- * Bounds:    as _ranges.
+ * Bounds:    the queue's ranges and groups, and its changes since the last refresh of the statistics.
  */
 CREATE OR REPLACE FUNCTION queen._scanned_ranges(p_queue_id uuid, p_group text) RETURNS TABLE (first_id uuid, next_id uuid)
 LANGUAGE plpgsql STABLE ROWS 10 AS $$

@@ -84,7 +84,7 @@ END $$;
  * there has been none since.
  *
  * Isolation: any; read the partitions in the same snapshot.
- * Bounds:    as _changed_ranges.
+ * Bounds:    the queue's ranges and groups, and its changes since the last refresh of the statistics.
  */
 CREATE OR REPLACE FUNCTION queen._ranges(p_queue_id uuid)
 RETURNS TABLE (stored queen.counted_ranges, next_id uuid, is_current boolean)
@@ -141,7 +141,8 @@ $$;
  * Returns a queue's partitions except those of current ranges, in which no group has anything pending or leased. With
  * p_group it also returns those that this group reads.
  *
- * Bounds:    as _ranges, and the partitions of all queues in the ranges that it returns.
+ * Bounds:    the queue's ranges, groups and changes since the last refresh of the statistics; the partitions of all queues in the
+ *            ranges that it returns.
  */
 CREATE OR REPLACE FUNCTION queen._unfinished_partitions(p_queue_id uuid, p_group text DEFAULT NULL)
 RETURNS SETOF queen.partition_head

@@ -1,9 +1,10 @@
 /*
  * Runs one step of a seek or deletion; see resets.sql.
  *
- * Locks:     as _continue_reset. Waits up to 5 s for each.
+ * Locks:     the group's advisory locks on the queue, and the queue row; then the step's cursors and their open messages. Waits
+ *            up to 5 s for each.
  * Isolation: READ COMMITTED only.
- * Bounds:    as _continue_reset, for _reset_batch_size partitions.
+ * Bounds:    _reset_batch_size partitions with the group's cursors, and as many open messages.
  * Raises:    QN400 if p_result is not such a result, or at another isolation level; 55P03.
  */
 CREATE OR REPLACE FUNCTION queen.continue_group_reset_v1(p_result json, p_tenant_id uuid DEFAULT NULL) RETURNS json

@@ -6,7 +6,7 @@
  *
  * _backlog, _count_queues and list_partitions_v1 apply the same rule to many partitions at once.
  *
- * Bounds:    as _read_positions.
+ * Bounds:    the cursors of the partition and the subscriptions of the queue.
  */
 CREATE OR REPLACE FUNCTION queen._counted_positions(p_partition_id uuid, p_queue_id uuid, p_group text)
 RETURNS TABLE (consumer_group text, committed bigint, finished_to bigint, next_due timestamptz)

@@ -44,7 +44,7 @@ $$;
  * Counts the unread messages of a position, from its cursor and its open messages. done is the offset before the first
  * of them, or the head if there are none. Returns one row, and is inlined.
  *
- * Bounds:    as _owed.
+ * Bounds:    constant, except in a compacted partition, of which it reads up to 10,001 segments, or those up to its last gap.
  */
 CREATE OR REPLACE FUNCTION queen._unread(
     p_partition_id uuid,

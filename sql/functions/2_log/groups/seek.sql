@@ -2,9 +2,9 @@
  * Moves the cursors. Returns their number and that of the skipped messages, or NULLs if no partition matches. A NULL
  * p_partition means all partitions.
  *
- * Locks:     as seek_consumer_group_v1.
+ * Locks:     the group's advisory locks on the queue, and the queue row; then the cursors and their open messages.
  * Isolation: READ COMMITTED.
- * Bounds:    as seek_consumer_group_v1.
+ * Bounds:    a few lookups for each partition that _seek_partitions returns; for a time, also a binary search in each.
  * Raises:    55P03, and as _require_no_reset and _check_seek_offsets.
  */
 CREATE OR REPLACE FUNCTION queen._seek_group(

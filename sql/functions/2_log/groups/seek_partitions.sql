@@ -3,7 +3,8 @@
  * in which the group has pending messages or no position at all, and those with messages from p_since on. watermark and
  * held are the group's scan watermark after a seek of the whole queue, provided that p_mark comes from _quiet_mark.
  *
- * Bounds:    as _searched_partitions and _watermark_since, and the partitions written since the latter's result.
+ * Bounds:    all partitions, unless the queue is wide. Then those that the group's pops would search, 1,001 to find the new
+ *            watermark, and those written since that.
  */
 CREATE OR REPLACE FUNCTION queen._seek_partitions(
     p_queue_id uuid,

@@ -3,7 +3,7 @@
  * scan watermarks are unchanged: a partition without a cursor counts as pending and is still scanned. The group of a
  * task keeps its subscription, because it would otherwise skip the jobs of every key that has not had one yet.
  *
- * Locks:     as _lock_label_subscriptions; then the registration rows of the group, by id.
+ * Locks:     the group's subscriptions to labels, then its registration rows, both in id order.
  * Isolation: READ COMMITTED only.
  * Bounds:    one row per queue.
  * Raises:    QN400 for an invalid name or a missing or invalid timestamp; 55P03 if a row stays locked for 5 s.

@@ -111,7 +111,8 @@ END $$;
 /*
  * Locks and returns up to p_wanted slots that are certainly free.
  *
- * Locks:     as _free_slots and _has_ended. Never waits.
+ * Locks:     the rows of the slots, or advisory locks for those without a row; the cursors or open messages of the expired leases
+ *            in them. Never waits.
  */
 CREATE OR REPLACE FUNCTION queen._lock_slots(r_controls queen.group_controls, p_wanted integer) RETURNS integer[]
 LANGUAGE plpgsql VOLATILE AS $$

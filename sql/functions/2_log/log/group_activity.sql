@@ -24,7 +24,7 @@ END $$;
  * which records that it did, and how long it may hold a lease. p_waits means that it has changed nothing, so that
  * maintenance need not read its cursors again.
  *
- * Locks:     as _lock_activity_row.
+ * Locks:     one of the group's activity rows, if it writes. Never waits.
  * Isolation: READ COMMITTED.
  * Bounds:    one index lookup; writes one row per second.
  */
@@ -60,7 +60,7 @@ END $$;
 /*
  * Calls _touch_group for the queue and group of each given partition.
  *
- * Locks:     as _touch_group.
+ * Locks:     an activity row of each group, if it writes. Never waits.
  * Isolation: READ COMMITTED.
  * Bounds:    two index lookups per distinct partition and group.
  */

@@ -5,7 +5,7 @@
  * second and can lag by another.
  *
  * Isolation: READ COMMITTED: read the changes in a later statement.
- * Bounds:    as _safe_time.
+ * Bounds:    one scan of the sessions and of at most a day of clock marks.
  */
 CREATE OR REPLACE FUNCTION queen._change_horizon() RETURNS timestamptz
 LANGUAGE plpgsql VOLATILE AS $$

@@ -47,7 +47,8 @@ $$;
  * Returns the offset of the newest message with a transaction id in a partition, or NULL. Uses the deduplication
  * index, then searches the newest 5000 segments whose hash rows have expired.
  *
- * Bounds:    as _find_hashed; on a miss, the ids of 5000 segments, without payloads.
+ * Bounds:    four index lookups, and one more for each message with the id; on a miss, the ids of 5000 segments, without
+ *            payloads.
  */
 CREATE OR REPLACE FUNCTION queen._find_message(
     p_partition_id uuid,

@@ -2,7 +2,8 @@
  * Returns a message with its payload, its state for each consumer group and its dead letter error, if any.
  *
  * Isolation: any; all reads use one snapshot.
- * Bounds:    as _find_message; the consumers of one partition.
+ * Bounds:    a few index lookups, or the ids of 5000 segments if the deduplication index lacks the message; the consumers of one
+ *            partition.
  */
 CREATE OR REPLACE FUNCTION queen.get_message_v1(
     p_partition_id uuid,

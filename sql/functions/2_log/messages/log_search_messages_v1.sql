@@ -2,7 +2,7 @@
  * Performs one step of a search through the log.
  *
  * Isolation: any; all reads use one snapshot.
- * Bounds:    as _search_partition, where a partition costs at least one unit; returns about 4 MiB at most.
+ * Bounds:    p_budget units, which _search_partition defines, and at least one for each partition; returns about 4 MiB at most.
  * Raises:    QN400 for an invalid order, limit, cursor, offset or match; QN404 for an unknown queue.
  */
 CREATE OR REPLACE FUNCTION queen.log_search_messages_v1(

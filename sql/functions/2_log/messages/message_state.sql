@@ -3,7 +3,8 @@
  * For the queue, a message is pending or canceled if it is so for a group of _counted_positions, and processing or a
  * dead letter if it is so for any.
  *
- * Bounds:    as _states, for each group.
+ * Bounds:    for each group, the open messages, cancellations, dead letters, redrives and outcomes other than completed in the
+ *            range.
  */
 CREATE OR REPLACE FUNCTION queen._message_states(p_partition_id uuid, p_queue_id uuid, p_group text, p_from bigint, p_to bigint)
 RETURNS TABLE (state text, offsets int8multirange)

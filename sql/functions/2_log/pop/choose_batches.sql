@@ -6,7 +6,8 @@
  * With unordered_batch, unordered partitions take turns for the leases. p_candidates is the number of partitions in the
  * scan, if known. A turn is at least a 32nd of the leases, because each partition adds to the cost of a pop.
  *
- * Locks:     as the scan, _first_delivery_lock (shared; only tried), _restrict_batch, _prepare_batch and _choose_runs.
+ * Locks:     the cursors that the scan returns or that it creates, and their due messages; _first_delivery_lock, shared and only
+ *            tried.
  * Bounds:    1024 partitions, or 20,000 until it has a batch. The scan returns a partition without deliverable
  *            messages only if its cursor must be created or moved, so only once. With separate leases, stops at
  *            10,000 messages.

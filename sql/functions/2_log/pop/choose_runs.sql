@@ -4,7 +4,7 @@
  * at most p_leases. If both due and new messages wait, each kind gets half, so that retries after an outage do not
  * starve new work.
  *
- * Locks:     the caller holds the cursor if there is one; otherwise as _create_cursor. Then as _due_batches.
+ * Locks:     the caller holds the cursor, or else it is created. Then the due messages, FOR UPDATE SKIP LOCKED.
  */
 CREATE OR REPLACE FUNCTION queen._choose_runs(
     r_pop queen._pop_request,

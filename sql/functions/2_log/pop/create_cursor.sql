@@ -2,9 +2,9 @@
  * Creates a group's cursor in a partition that has none, and adds it to the batch. Returns the batch unchanged if
  * another session is creating, moving or deleting the cursor, or if the request needs a registration that is gone.
  *
- * Locks:     the group's shared lock and as _try_lock_member, the partition row FOR KEY SHARE, the group's
- *            unreported_skips for a removed partition of this name, then the new cursor. Waits only for a maintenance
- *            step that expires those rows.
+ * Locks:     the group's shared lock, and an advisory lock for the new cursor; the partition row FOR KEY SHARE; the group's
+ *            unreported_skips for a removed partition of this name; then the new cursor. Waits only for a maintenance step that
+ *            expires those rows.
  */
 CREATE OR REPLACE FUNCTION queen._create_cursor(r_pop queen._pop_request, r_batch queen._batch) RETURNS queen._batch
 LANGUAGE plpgsql VOLATILE AS $$

@@ -37,7 +37,8 @@ END $$;
  * Calls _deliver for as much of the batches as the group's limits allow, and counts it against them. Returns an empty
  * array if other pops have used up the limits since _load_controls.
  *
- * Locks:     as _lock_bucket, _lock_slots and _delete_surplus_slots.
+ * Locks:     the caller holds the cursors. The group's token bucket, for which it waits up to 50 ms; then its free slots, without
+ *            waiting.
  */
 CREATE OR REPLACE FUNCTION queen._deliver_within_limits(r_pop queen._pop_request, p_batches queen._batch[])
 RETURNS queen.slice_row[]

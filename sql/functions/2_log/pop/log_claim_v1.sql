@@ -18,11 +18,12 @@
  * p_refuse_jobs marks a handler of events, which must not take the jobs of a task that has a definition. Its group
  * gets the defaults of _group_policy.
  *
- * Locks:     as _move_arrivals and _pop, and then as _note_handler.
+ * Locks:     the arrivals that it moves, with their partitions; the cursors and due messages that it delivers from; the group's
+ *            token bucket and slots; its subscription, for p_refuse_jobs. It skips what is locked; _pop names the two exceptions.
  * Isolation: READ COMMITTED only.
- * Bounds:    as _choose_batches and _deliver.
- * Raises:    QN400 for mismatched arrays, an unknown mode or another isolation level; QN403 as _tenant; QN409 in the
- *            group of a task, for p_refuse_jobs or the mode none.
+ * Bounds:    1024 partitions, or 20,000 until it has a batch; about 16 MiB of messages.
+ * Raises:    QN400 for mismatched arrays, an unknown mode or another isolation level; QN403 for a tenant that the role may not
+ *            name; QN409 in the group of a task, for p_refuse_jobs or the mode none.
  */
 CREATE OR REPLACE FUNCTION queen.log_claim_v1(
     p_queue text,

@@ -2,10 +2,12 @@
  * Leases the next messages of a queue: from one named partition, or from up to p_max_partitions that share p_batch. For
  * p_waited_ms, see _subscribe.
  *
- * Locks:     as _subscribe and _pop.
+ * Locks:     the arrivals that it moves; on the group's first pop, its advisory locks and registration, with a wait of 50 ms for
+ *            each; then the cursors and due messages that it delivers from, which it skips if they are locked.
  * Isolation: READ COMMITTED only.
- * Bounds:    as _choose_batches and _deliver.
- * Raises:    as _subscribe.
+ * Bounds:    1024 partitions, or 20,000 until it has a batch; about 16 MiB of messages.
+ * Raises:    QN400 for an invalid name, time, use of conflation or isolation level; QN409 for autoAck in the group of a task, and
+ *            for queue mode on a task with one_run_per.
  */
 CREATE OR REPLACE FUNCTION queen.log_pop_v2(
     p_queue text,

@@ -2,8 +2,9 @@
  * Delivers to a group from the given partitions in order, or from any ready partitions if p_ids is NULL. For
  * p_listed_at, see _scan_list. The request must have passed _load_queue.
  *
- * Locks:     as _touch_group, _search, _choose_batches and _deliver_within_limits. Waits only as _lock_bucket and
- *            _create_cursor.
+ * Locks:     an activity row of the group; in a search, its watermark; the cursors and due messages that it delivers from; its
+ *            token bucket and slots. It waits only for the bucket, up to 50 ms, and when it creates a cursor, for a maintenance
+ *            step.
  */
 CREATE OR REPLACE FUNCTION queen._pop(r_pop queen._pop_request, p_ids uuid[], p_listed_at timestamptz[] DEFAULT NULL)
 RETURNS queen.slice_row[]

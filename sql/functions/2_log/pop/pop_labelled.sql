@@ -6,7 +6,8 @@
  * After its first pop, a group is registered on a matching queue as soon as that appears. It can still meet an unknown
  * one, if both happened at the same time or a lock was busy. The messages since its first pop then count as new.
  *
- * Locks:     as _register_unless_busy, in queue id order; then as _pop.
+ * Locks:     on a first pop, the group's advisory locks and registration on each queue, in queue id order and with a wait of 50
+ *            ms for each; then the cursors and due messages that it delivers from, which it skips if they are locked.
  * Raises:    QN400 if both labels are empty or one is invalid, and as _check_pop.
  */
 CREATE OR REPLACE FUNCTION queen._pop_labelled(

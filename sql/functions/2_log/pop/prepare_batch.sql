@@ -3,7 +3,7 @@
  * yet, retention or compaction has removed messages, some are for one group only, a lease has expired, the queue has a
  * delay, or the group conflates. In the result, messages is NULL or 0 if there is nothing to deliver.
  *
- * Locks:     the caller holds the cursor if there is one; otherwise as _create_cursor.
+ * Locks:     the caller holds the cursor, or else it is created.
  */
 CREATE OR REPLACE FUNCTION queen._prepare_batch(r_pop queen._pop_request, r_batch queen._batch, p_messages integer)
 RETURNS queen._batch

@@ -36,7 +36,8 @@ END $$;
 /*
  * Implements _pop for a queue with priorities. The result can have partitions that are not in p_ids.
  *
- * Locks:     as _move_arrivals and _pop.
+ * Locks:     the arrivals that it moves; then the cursors and due messages of the partitions that it tries. It skips those that
+ *            are locked.
  * Bounds:    the partitions of high and low priority. Before it delivers a low one, those that a round of _search visits.
  */
 CREATE OR REPLACE FUNCTION queen._pop_by_priority(r_pop queen._pop_request, p_ids uuid[], p_listed_at timestamptz[])

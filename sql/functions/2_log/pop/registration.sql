@@ -78,7 +78,8 @@ END $$;
  * most 1,000 of those partitions, and the watermark stops at the next.
  *
  * Locks:     the caller holds the group's locks on the watermark and the cursors, and took p_mark from _quiet_mark.
- * Bounds:    as _watermark_since; if the group has been active on the queue, also a lookup in _searched_partitions.
+ * Bounds:    1,001 partitions; if the group has been active on the queue, also a lookup for each partition that its pops would
+ *            search.
  */
 CREATE OR REPLACE FUNCTION queen._start_wide_search(p_queue_id uuid, p_group text, p_since timestamptz, p_mark timestamptz)
 RETURNS void

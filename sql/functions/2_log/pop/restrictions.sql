@@ -2,7 +2,7 @@
  * Prepares a partition for _choose_batches if it may have canceled messages, or if the group has limits in each
  * partition. Creates a missing cursor, moves it past canceled and expired messages, and sets max_messages and max_leases.
  *
- * Locks:     the caller holds the cursor if there is one; otherwise as _create_cursor. Then as _live_leases.
+ * Locks:     the caller holds the cursor, or else it is created. Then the messages of its expired leases, SKIP LOCKED.
  */
 CREATE OR REPLACE FUNCTION queen._restrict_batch(r_pop queen._pop_request, r_batch queen._batch) RETURNS queen._batch
 LANGUAGE plpgsql VOLATILE AS $$

@@ -31,7 +31,7 @@ END $$;
  * Returns p_include and a sample of a group's pending partitions, in random order. A rollback also undoes the scan
  * position, so without this a message whose transaction always fails would block every other partition.
  *
- * Locks:     as _load_round.
+ * Locks:     the group's watermark, if it is due to advance. Never waits.
  * Bounds:    the pending partitions below the watermark, and those above it until 256 are ready.
  */
 CREATE OR REPLACE FUNCTION queen._shuffled_partitions(r_pop queen._pop_request, p_include uuid) RETURNS uuid[]

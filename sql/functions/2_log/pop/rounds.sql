@@ -4,7 +4,7 @@
  * The watermark advances only between rounds, because it moves partitions to the start of the scan order. A scan of up
  * to 64 partitions is cheaper than maintaining it.
  *
- * Locks:     as _advance_watermark.
+ * Locks:     the group's watermark and advisory locks, if the watermark is due to advance. Never waits.
  */
 CREATE OR REPLACE FUNCTION queen._load_round(r_pop queen._pop_request, p_restart boolean) RETURNS queen._round
 LANGUAGE plpgsql VOLATILE AS $$
@@ -57,7 +57,7 @@ $$;
  * Saves that the next pop continues at r_last, which this pop found after loading r_saved. A NULL r_last ends the
  * round. The position affects only the order of delivery among partitions.
  *
- * Locks:     as _lock_activity_row.
+ * Locks:     one of the group's activity rows. Never waits.
  */
 CREATE OR REPLACE FUNCTION queen._save_round(
     r_pop queen._pop_request,

@@ -6,7 +6,8 @@
  * therefore served within 2P pops. When a round has nothing left, the pop starts the next one, which covers all
  * partitions.
  *
- * Locks:     as _load_round, _choose_batches, _deliver_within_limits and _save_round.
+ * Locks:     the group's watermark; the cursors and due messages that it delivers from; the group's token bucket and slots; one
+ *            of its activity rows. Waits only for the bucket, and when it creates a cursor.
  */
 CREATE OR REPLACE FUNCTION queen._search(r_pop queen._pop_request, OUT slices queen.slice_row[], OUT is_full boolean)
 LANGUAGE plpgsql VOLATILE AS $$

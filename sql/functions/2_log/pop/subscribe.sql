@@ -37,7 +37,8 @@ END $$;
  * p_waited_ms marks a repeated attempt of a waiting pop. It does not create a deleted queue again, and the messages
  * pushed since the wait began count as new.
  *
- * Locks:     as _move_arrivals, _record_return and _register_unless_busy.
+ * Locks:     the arrivals that it moves, with their partitions. On a first pop, the group's advisory locks, its registration and
+ *            its new cursors; if one of those stays locked for 50 ms, the next pop registers the group.
  * Raises:    QN400 for an invalid name, and as _check_pop, _load_queue and _register_unless_busy.
  */
 CREATE OR REPLACE FUNCTION queen._subscribe(

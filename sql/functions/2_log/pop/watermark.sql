@@ -5,8 +5,8 @@
  * has 1,000 entries. A partition that cannot be served yet, as in a back-off, may stop it for hours, during which every
  * search would visit all that were finished since. For those the limit is 20,000.
  *
- * Locks:     as _mark_clock; the group's watermark lock, which a seek also takes; then the watermark row, or the queue
- *            row if there is none. Never waits.
+ * Locks:     the newest clock marks; the group's shared lock and its watermark lock, which a seek also takes; then the watermark
+ *            row, or the queue row if there is none. Never waits.
  * Isolation: READ COMMITTED: the mark is chosen first, and everything else is read after the lock.
  * Bounds:    runs as often as _watermark_is_due allows, or at once if it stopped after p_rows. Also reads the other
  *            partitions that were last written in the seconds in which it starts and stops.

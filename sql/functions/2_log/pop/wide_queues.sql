@@ -15,7 +15,7 @@ END $$;
  * means any group. These are all partitions, unless the queue is wide and the group has a scan watermark.
  *
  * Isolation: READ COMMITTED. Only the group's watermark lock keeps a seek from adding to them.
- * Bounds:    as _is_wide, and the result; without p_group, also the groups of the queue.
+ * Bounds:    1,025 partitions, and those of the result; without p_group, also the groups of the queue.
  */
 CREATE OR REPLACE FUNCTION queen._searched_partitions(p_queue_id uuid, p_group text) RETURNS uuid[]
 LANGUAGE plpgsql STABLE AS $$

@@ -3,7 +3,7 @@
  * have to wait for, and returns the number of those runs. It holds their cursors, after creating those that are missing.
  * Only if the first cannot be created does it stop the first deliveries of the whole queue.
  *
- * Locks:     as _create_run_cursors and _lock_runs, or _first_delivery_lock. It waits only for the first run.
+ * Locks:     the partitions that lack a cursor, or else _first_delivery_lock; then the cursors. It waits only for the first run.
  */
 CREATE OR REPLACE FUNCTION queen._hold_deliveries(p_runs queen._job_run[]) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$

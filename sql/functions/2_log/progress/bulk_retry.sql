@@ -23,7 +23,7 @@ END $$;
  * Does what _end_backoff does for runs that have the same group, up to the first partition that it would have to wait for.
  * It leaves out the jobs that sleep or wait, because they would only wait again.
  *
- * Locks:     as _lock_runs, then the open messages.
+ * Locks:     the cursors, of which it waits only for the first; then the open messages.
  * Isolation: READ COMMITTED.
  * Bounds:    the given jobs.
  */

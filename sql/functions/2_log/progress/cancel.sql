@@ -24,7 +24,7 @@ END $$;
  * Runs when a cancellation commits, so that no other message waits for the back-off of the canceled one. The commit must not
  * fail or wait long, so what it cannot do now is left to maintenance.
  *
- * Locks:     as _try_cancellation.
+ * Locks:     the cursors, with a wait of at most 200 ms; the open message and the dead letter, SKIP LOCKED.
  */
 CREATE OR REPLACE FUNCTION queen._apply_cancellation(r queen.log_cancellations) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
@@ -49,7 +49,7 @@ END $$;
  * Returns false if it must be repeated, because another transaction holds the cursor of a message that is in a back-off, or
  * that it may be failing. The next pop passes any other message that is locked or leased.
  *
- * Locks:     as _await_cursor and _settle_canceled; the dead letter, SKIP LOCKED.
+ * Locks:     the cursors, with a wait of at most 200 ms; the open message and the dead letter, SKIP LOCKED.
  */
 CREATE OR REPLACE FUNCTION queen._try_cancellation(r queen.log_cancellations) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$

@@ -112,7 +112,7 @@ END $$;
  * Returns those of a group's expired offsets whose hook must run before they are canceled. They have been delivered and
  * postponed, which counts no attempt.
  *
- * Bounds:    as _ever_delivered, if the task has the hook.
+ * Bounds:    if the task has the hook, the open messages, redrives and entries of journals between the first and the last offset.
  */
 CREATE OR REPLACE FUNCTION queen._expired_before_hook(p_queue_id uuid, p_partition_id uuid, p_group text, p_expired int8multirange)
 RETURNS int8multirange

@@ -8,12 +8,8 @@ BEGIN
         SELECT FROM queen._named_queue(r_queue.tenant_id, r_queue.name || p_suffix) h WHERE queen._records_completions(h.id));
 END $$;
 
-/*
- * Enqueues a job for the failure hook of a task, if the task has one. The job commits with the dead letter, so it runs whatever
- * has ended the failed job, and whatever becomes of the dead letter.
- *
- * Locks:     as _enqueue_hook.
- */
+-- Enqueues a job for the failure hook of a task, if the task has one. The job commits with the dead letter, so it runs whatever
+-- has ended the failed job, and whatever becomes of the dead letter.
 CREATE OR REPLACE FUNCTION queen._notify_failure(r_letter queen.log_dlq) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE

@@ -2,7 +2,8 @@
  * Makes the undecided queues of a push tasks if their groups have jobs that p_own_options marks. A client sends its
  * definition first, but the task may have been deleted and forgotten since, and its job must not turn the name into a log.
  *
- * Locks:     as _decide_task, in name order. With p_skip_locked, it gives up after 50 ms; the push then finds the queue busy too.
+ * Locks:     the rows of the undecided queues, in name order. With p_skip_locked, it gives up after 50 ms; the push then finds
+ *            the queue busy too.
  */
 CREATE OR REPLACE FUNCTION queen._decide_marked(p_tenant_id uuid, p_queues text[], p_counts integer[],
     p_own_options boolean[], p_skip_locked boolean)

@@ -4,7 +4,7 @@
  * of p_scan_all is true, and otherwise any. Because the server's pops no longer do so, this also advances the scan
  * watermarks. The id of a queue stands for its arrivals.
  *
- * Locks:     as _advance_watermark. Never waits.
+ * Locks:     the watermarks that it advances, with their groups' advisory locks. Never waits.
  * Isolation: READ COMMITTED only.
  * Bounds:    per group, the partitions that a round of _search visits; without p_scan_all, until it has found enough.
  * Raises:    QN400 for mismatched arrays or at another isolation level; QN403 as _tenant.

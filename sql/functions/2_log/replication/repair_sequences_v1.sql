@@ -54,7 +54,7 @@ $$;
  *
  * Locks:     the sequence of key versions, which waits for the transactions that have written keys and delays others.
  * Isolation: READ COMMITTED only.
- * Bounds:    as _sequence_positions.
+ * Bounds:    one scan of the keys and of the timers.
  * Raises:    QN403 unless the session may act for the default tenant; 55P03 if the sequence stays locked for 5 s.
  */
 CREATE OR REPLACE FUNCTION queen.repair_sequences_v1() RETURNS void
