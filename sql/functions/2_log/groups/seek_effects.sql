@@ -18,45 +18,53 @@ DECLARE
     v_has_cancellations boolean := (SELECT true FROM queen.log_cancellations k WHERE k.queue_id = p_queue_id LIMIT 1);
 BEGIN
     RETURN QUERY
-    SELECT x.id, x.target,
-        greatest(x.distance, 0) + o.earlier - queen._count_offsets(w.offsets * queen._offsets(x.committed + 1, x.target)),
+    SELECT seek.id, seek.target,
+        greatest(seek.distance, 0) + open_messages.earlier
+            - queen._count_offsets(undeliverable.offsets * queen._offsets(seek.committed + 1, seek.target)),
         -- A conflating group receives only the newest message.
-        CASE WHEN r_subscription.conflation THEN (n.repeated > 0 AND x.committed >= x.head_offset)::integer ELSE n.repeated END,
-        (x.lease_expires_at > v_now IS TRUE)::integer + o.leases
+        CASE WHEN r_subscription.conflation THEN (repeats.messages > 0 AND seek.committed >= seek.head_offset)::integer
+            ELSE repeats.messages END,
+        (seek.lease_expires_at > v_now IS TRUE)::integer + open_messages.leases
     FROM (
-        SELECT h.id, h.log_start, h.head_offset, f.committed, t.committed AS target, c.next_due,
-            CASE WHEN c.worker_id IS NOT NULL THEN c.lease_expires_at END AS lease_expires_at,
-            queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, greatest(f.committed, h.log_start - 1))
-                - queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, t.committed) AS distance
-        FROM unnest(p_ids) u (id)
-        CROSS JOIN LATERAL (SELECT * FROM queen.partition_head y WHERE y.id = u.id OFFSET 0) h
+        -- distance is the number of messages that the cursor passes, and is negative if it moves back.
+        SELECT head.id, head.log_start, head.head_offset, origin.committed, destination.committed AS target, cursors.next_due,
+            CASE WHEN cursors.worker_id IS NOT NULL THEN cursors.lease_expires_at END AS lease_expires_at,
+            queen._owed(head.id, head.log_start, head.head_offset, head.removed_frames, greatest(origin.committed, head.log_start - 1))
+                - queen._owed(head.id, head.log_start, head.head_offset, head.removed_frames, destination.committed) AS distance
+        FROM unnest(p_ids) given (id)
+        CROSS JOIN LATERAL (SELECT * FROM queen.partition_head h WHERE h.id = given.id OFFSET 0) head
         LEFT JOIN LATERAL (
-            SELECT * FROM queen.log_consumers y WHERE y.partition_id = h.id AND y.consumer_group = p_group
+            SELECT * FROM queen.log_consumers c WHERE c.partition_id = head.id AND c.consumer_group = p_group
             OFFSET 0 -- one key lookup per partition
-        ) c ON true
-        CROSS JOIN LATERAL (SELECT coalesce(c.committed, queen._unstarted_position(r_subscription, h.id)) AS committed OFFSET 0) f
-        CROSS JOIN LATERAL queen._position_before(h.id, h.log_start, h.head_offset, p_since, p_offset) t
+        ) cursors ON true
+        CROSS JOIN LATERAL (
+            SELECT coalesce(cursors.committed, queen._unstarted_position(r_subscription, head.id)) AS committed OFFSET 0) origin
+        CROSS JOIN LATERAL queen._position_before(head.id, head.log_start, head.head_offset, p_since, p_offset) destination
         OFFSET 0
-    ) x
+    ) seek
     CROSS JOIN LATERAL (
-        SELECT CASE WHEN (x.distance <> 0 OR x.next_due IS NOT NULL)
-            AND (v_has_cancellations OR (SELECT p.restricted_to >= x.log_start FROM queen.log_partitions p WHERE p.id = x.id))
-        THEN queen._undeliverable_offsets(x.id, p_group,
-            greatest(x.log_start, least(x.committed + 1, x.target + 1, queen._first_open(x.id, p_group, x.next_due))),
-            greatest(x.committed, x.target), v_now)
+        SELECT CASE WHEN (seek.distance <> 0 OR seek.next_due IS NOT NULL)
+            AND (v_has_cancellations OR (SELECT p.restricted_to >= seek.log_start FROM queen.log_partitions p WHERE p.id = seek.id))
+        THEN queen._undeliverable_offsets(seek.id, p_group,
+            greatest(seek.log_start, least(seek.committed + 1, seek.target + 1, queen._first_open(seek.id, p_group, seek.next_due))),
+            greatest(seek.committed, seek.target), v_now)
         ELSE '{}' END
         OFFSET 0
-    ) w (offsets)
+    ) undeliverable (offsets)
     CROSS JOIN LATERAL (
-        SELECT count(*) FILTER (WHERE m."offset" BETWEEN x.log_start AND x.target AND NOT m."offset" <@ w.offsets) AS earlier,
-            count(*) FILTER (WHERE m."offset" > greatest(x.target, x.log_start - 1) AND NOT m."offset" <@ w.offsets) AS later,
+        SELECT
+            count(*) FILTER (WHERE m."offset" BETWEEN seek.log_start AND seek.target
+                AND NOT m."offset" <@ undeliverable.offsets) AS earlier,
+            count(*) FILTER (WHERE m."offset" > greatest(seek.target, seek.log_start - 1)
+                AND NOT m."offset" <@ undeliverable.offsets) AS later,
             count(DISTINCT m.lease_id) FILTER (WHERE m.due_at > v_now) AS leases
-        FROM queen.log_open_messages m WHERE x.next_due IS NOT NULL AND m.partition_id = x.id AND m.consumer_group = p_group
-    ) o
+        FROM queen.log_open_messages m WHERE seek.next_due IS NOT NULL AND m.partition_id = seek.id AND m.consumer_group = p_group
+    ) open_messages
     -- An open message was pending anyway, so it is not repeated.
     CROSS JOIN LATERAL (
-        SELECT greatest(-x.distance, 0) - o.later
-            - queen._count_offsets(w.offsets * queen._offsets(x.target + 1, x.committed))) n (repeated);
+        SELECT greatest(-seek.distance, 0) - open_messages.later
+            - queen._count_offsets(undeliverable.offsets * queen._offsets(seek.target + 1, seek.committed))
+    ) repeats (messages);
 END $$;
 
 /*
@@ -99,7 +107,7 @@ CREATE OR REPLACE FUNCTION queen._apply_seek(
 )
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r record;
+    r_effects record;
 BEGIN
     p_ids := ARRAY(SELECT u.id FROM unnest(p_ids) u (id) ORDER BY u.id); -- the order of the locks
     -- A completion does not lock the cursor, and its message would count as skipped.
@@ -107,7 +115,7 @@ BEGIN
         SELECT FROM queen.log_open_messages m WHERE m.partition_id = u.id AND m.consumer_group = p_group
         ORDER BY m."offset" FOR UPDATE) l;
     SELECT array_agg(e.id) AS ids, array_agg(e.target) AS targets, coalesce(sum(e.skipped), 0) AS skipped
-    INTO r FROM queen._seek_effects(p_queue_id, p_group, p_ids, p_since, p_offset) e;
-    cursors := queen._move_cursors(p_group, r.ids, r.targets);
-    skipped := r.skipped;
+    INTO r_effects FROM queen._seek_effects(p_queue_id, p_group, p_ids, p_since, p_offset) e;
+    cursors := queen._move_cursors(p_group, r_effects.ids, r_effects.targets);
+    skipped := r_effects.skipped;
 END $$;

@@ -11,33 +11,34 @@
 CREATE OR REPLACE FUNCTION queen._move_log_starts(p_partition_ids uuid[], p_new_starts bigint[], p_reclaimed boolean) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
+    -- first_kept is the segment at the new start. Its columns are NULL if the partition becomes empty.
     UPDATE queen.log_partitions p
-    SET log_start = n.log_start,
-        reclaimed_to = CASE WHEN p_reclaimed THEN n.log_start ELSE p.reclaimed_to END,
-        oldest_live_at = f.created_at,
-        removed_frames = CASE WHEN f.base_offset IS NULL THEN 0 ELSE p.removed_frames - coalesce(removed.frames, 0) END,
-        removed_bytes = CASE WHEN f.base_offset IS NULL THEN 0 ELSE p.removed_bytes - coalesce(removed.bytes, 0) END,
-        last_offset = CASE WHEN f.base_offset IS NULL THEN h.head_offset ELSE p.last_offset END,
-        last_stamp = CASE WHEN f.base_offset IS NULL THEN h.head_stamp ELSE p.last_stamp END,
-        last_cum = CASE WHEN f.base_offset IS NULL THEN h.head_cum ELSE p.last_cum END,
-        settled = p.settled OR f.base_offset IS NULL
-    FROM unnest(p_partition_ids, p_new_starts) u (id, new_start)
-    CROSS JOIN LATERAL (SELECT * FROM queen.partition_head x WHERE x.id = u.id AND x.log_start < u.new_start OFFSET 0) h
+    SET log_start = moved.log_start,
+        reclaimed_to = CASE WHEN p_reclaimed THEN moved.log_start ELSE p.reclaimed_to END,
+        oldest_live_at = first_kept.created_at,
+        removed_frames = CASE WHEN first_kept.base_offset IS NULL THEN 0 ELSE p.removed_frames - coalesce(removed.frames, 0) END,
+        removed_bytes = CASE WHEN first_kept.base_offset IS NULL THEN 0 ELSE p.removed_bytes - coalesce(removed.bytes, 0) END,
+        last_offset = CASE WHEN first_kept.base_offset IS NULL THEN head.head_offset ELSE p.last_offset END,
+        last_stamp = CASE WHEN first_kept.base_offset IS NULL THEN head.head_stamp ELSE p.last_stamp END,
+        last_cum = CASE WHEN first_kept.base_offset IS NULL THEN head.head_cum ELSE p.last_cum END,
+        settled = p.settled OR first_kept.base_offset IS NULL
+    FROM unnest(p_partition_ids, p_new_starts) request (id, new_start)
+    CROSS JOIN LATERAL (SELECT * FROM queen.partition_head x WHERE x.id = request.id AND x.log_start < request.new_start OFFSET 0) head
     LEFT JOIN LATERAL (
         SELECT s.base_offset, s.created_at FROM queen.log_segments s
-        WHERE u.new_start <= h.head_offset AND s.partition_id = h.id AND s.base_offset BETWEEN h.log_start AND u.new_start
+        WHERE request.new_start <= head.head_offset AND s.partition_id = head.id AND s.base_offset BETWEEN head.log_start AND request.new_start
         ORDER BY s.base_offset DESC LIMIT 1
-    ) f ON true
+    ) first_kept ON true
     CROSS JOIN LATERAL (
         SELECT sum(s.end_offset - s.base_offset + 1 - s.frames) AS frames, sum(s.orig_bytes - s.bytes) AS bytes FROM queen.log_segments s
-        WHERE h.removed_frames > 0 AND s.partition_id = h.id AND s.base_offset >= h.log_start AND s.base_offset < f.base_offset
+        WHERE head.removed_frames > 0 AND s.partition_id = head.id AND s.base_offset >= head.log_start AND s.base_offset < first_kept.base_offset
     ) removed
     CROSS JOIN LATERAL (
-        SELECT greatest(h.log_start, coalesce(f.base_offset, h.head_offset + 1)) AS log_start,
-            (SELECT x.ctid FROM queen.log_partitions x WHERE x.id = h.id) AS row
+        SELECT greatest(head.log_start, coalesce(first_kept.base_offset, head.head_offset + 1)) AS log_start,
+            (SELECT x.ctid FROM queen.log_partitions x WHERE x.id = head.id) AS row
         OFFSET 0
-    ) n
-    WHERE p.ctid = n.row;
+    ) moved
+    WHERE p.ctid = moved.row;
 END $$;
 
 -- Advances the log start of one partition as _move_log_starts does, and returns it.

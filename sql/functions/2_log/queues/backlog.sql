@@ -18,46 +18,46 @@ LANGUAGE sql STABLE AS $$
         SELECT queen._subscribed_groups(p_queue_id, p_group) AS groups
     )
     SELECT
-        d.id, d.queue_id, d.name, d.created_at, d.log_start, d.head_offset, d.head_stamp,
-        greatest(d.head_offset - d.log_start + 1 - d.removed_frames, 0),
-        d.done + 1,
-        d.pending,
-        least(d.leased, d.pending)
+        counted.id, counted.queue_id, counted.name, counted.created_at, counted.log_start, counted.head_offset, counted.head_stamp,
+        greatest(counted.head_offset - counted.log_start + 1 - counted.removed_frames, 0),
+        counted.done + 1,
+        counted.pending,
+        least(counted.leased, counted.pending)
     FROM (
         SELECT
-            h.*, c.leased + coalesce((w.open).processing, 0) AS leased, u.done, u.pending
+            head.*, cursors.leased + coalesce((slowest.open).processing, 0) AS leased, unread.done, unread.pending
         FROM (
             SELECT * FROM queen.partition_head x WHERE x.queue_id = p_queue_id AND NOT p_skip_finished AND p_sample IS NULL
             UNION ALL
             SELECT * FROM queen._unfinished_partitions(p_queue_id) WHERE p_skip_finished AND p_sample IS NULL
             UNION ALL
             (SELECT * FROM queen._sample_partitions(p_queue_id, p_group, '{}', p_sample) WHERE p_sample IS NOT NULL LIMIT p_sample)
-        ) h
+        ) head
         CROSS JOIN LATERAL (
             SELECT
                 coalesce(
-                    min(k.committed) FILTER (WHERE p_group IS NOT NULL OR k.consumer_group <> '__QUEUE_MODE__'),
-                    min(k.committed),
+                    min(c.committed) FILTER (WHERE p_group IS NOT NULL OR c.consumer_group <> '__QUEUE_MODE__'),
+                    min(c.committed),
                     -1) AS committed,
-                count(*) FILTER (WHERE k.consumer_group = ANY ((SELECT s.groups FROM subscribed s)::text[])) AS started,
-                coalesce(sum(queen._leased(h.id, h.log_start, h.head_offset, h.removed_frames, k.committed, k.batch_end))
-                    FILTER (WHERE k.lease_expires_at > statement_timestamp()), 0)::bigint AS leased,
-                count(k.next_due) > 0 AS has_open
-            FROM queen.log_consumers k
-            WHERE k.partition_id = h.id
-              AND (p_group IS NULL OR k.consumer_group = p_group COLLATE "C")
-        ) c
+                count(*) FILTER (WHERE c.consumer_group = ANY ((SELECT s.groups FROM subscribed s)::text[])) AS started,
+                coalesce(sum(queen._leased(head.id, head.log_start, head.head_offset, head.removed_frames, c.committed, c.batch_end))
+                    FILTER (WHERE c.lease_expires_at > statement_timestamp()), 0)::bigint AS leased,
+                count(c.next_due) > 0 AS has_open
+            FROM queen.log_consumers c
+            WHERE c.partition_id = head.id
+              AND (p_group IS NULL OR c.consumer_group = p_group COLLATE "C")
+        ) cursors
         CROSS JOIN LATERAL (
             SELECT
-                CASE WHEN c.started = (SELECT cardinality(s.groups) FROM subscribed s) THEN c.committed
-                    ELSE (SELECT min(g.committed) FROM queen._counted_positions(h.id, h.queue_id, p_group) g)
+                CASE WHEN cursors.started = (SELECT cardinality(s.groups) FROM subscribed s) THEN cursors.committed
+                    ELSE (SELECT min(g.committed) FROM queen._counted_positions(head.id, head.queue_id, p_group) g)
                     END AS committed,
-                CASE WHEN c.has_open THEN queen._count_open_backlog(h.id, p_group, statement_timestamp()) END AS open
+                CASE WHEN cursors.has_open THEN queen._count_open_backlog(head.id, p_group, statement_timestamp()) END AS open
             OFFSET 0 -- compute them once
-        ) w
-        CROSS JOIN LATERAL queen._unread(h.id, h.log_start, h.head_offset, h.removed_frames, w.committed, w.open) u
+        ) slowest
+        CROSS JOIN LATERAL queen._unread(head.id, head.log_start, head.head_offset, head.removed_frames, slowest.committed, slowest.open) unread
         OFFSET 0 -- compute pending once
-    ) d
+    ) counted
 $$;
 
 -- Returns one row. A table function is inlined into its caller; a scalar one would start an executor for each call.
