@@ -49,3 +49,18 @@ SELECT
     NULL::integer AS default_retry_after_ms,
     NULL::integer AS retry_after_seconds
 WHERE false;
+
+-- A consumer's request to extend its leases, with what it reports about them. Except in timed_out, NULL in a boolean means false.
+CREATE OR REPLACE VIEW queen._extension_request AS
+SELECT
+    NULL::uuid AS tenant_id,
+    NULL::text AS consumer_group, -- a lease's id does not tell its group; NULL tries the cursors of all groups
+    NULL::integer AS seconds,     -- the lease lasts at least this long from now
+    NULL::boolean AS skip_locked, -- a locked lease is reported instead of waited for
+    -- _expire_lease uses these to decide whether a message has caused a crash.
+    NULL::boolean AS alone,       -- nothing else runs in the consumer's process
+    NULL::boolean AS shared,      -- takes that back
+    NULL::boolean AS timed_out,   -- whether the handler has outlived its timeout; NULL if it has none
+    NULL::boolean AS stopping,    -- the consumer is stopping, so an expiry is no crash
+    NULL::boolean AS alive        -- it will call again if it loses the lease; see await_consumer.sql
+WHERE false;

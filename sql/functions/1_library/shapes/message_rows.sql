@@ -40,3 +40,13 @@ SELECT
 WHERE false;
 COMMENT ON VIEW queen.message_mode_row IS
 'Whether a set of partitions has consumers without a group, and how many named groups consume it.';
+
+-- What a search looks for. A message must match every field that is not NULL.
+CREATE OR REPLACE VIEW queen._message_filter AS
+SELECT
+    NULL::text AS transaction_id,
+    NULL::uuid AS message_id,
+    NULL::text AS key,
+    NULL::text AS payload_text, -- occurs in the text of the payload
+    NULL::jsonb AS payload_json -- is contained in the payload, as with @>
+WHERE false;

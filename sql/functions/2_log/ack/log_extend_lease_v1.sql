@@ -9,14 +9,12 @@ LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 AS $$
 DECLARE
-    r_out queen.lease_row;
+    r_request queen._extension_request;
 BEGIN
     PERFORM queen._require_read_committed();
-    SELECT e.renewed, e.expires_at INTO r_out.renewed, r_out.expires_at
-    FROM queen._extend_lease(queen._tenant(p_tenant_id), p_lease_id, p_seconds, p_skip_locked => false,
-        p_alone => false, p_timed_out => NULL, p_unstarted => NULL, p_group => NULL, p_alive => false, p_stopping => false,
-        p_shared => false) e;
-    RETURN NEXT r_out;
+    r_request.tenant_id := queen._tenant(p_tenant_id);
+    r_request.seconds := p_seconds;
+    RETURN QUERY SELECT e.renewed, e.expires_at FROM queen._extend_lease(r_request, p_lease_id) e;
 END $$;
 COMMENT ON FUNCTION queen.log_extend_lease_v1(text, integer, uuid) IS
 'Extends an active lease to at least p_seconds from now. Returns the number of partitions and the earliest expiry.';

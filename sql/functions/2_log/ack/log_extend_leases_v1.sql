@@ -15,8 +15,9 @@ LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 AS $$
 DECLARE
-    v_tenant uuid := queen._tenant(p_tenant_id);
+    r_request queen._extension_request;
 BEGIN
+    r_request.tenant_id := queen._tenant(p_tenant_id);
     PERFORM queen._require_read_committed();
     IF NOT queen._is_list(p_lease_ids) THEN
         PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'p_lease_ids');
@@ -25,12 +26,18 @@ BEGIN
     ELSIF cardinality(p_unstarted) NOT IN (0, cardinality(p_lease_ids)) THEN
         PERFORM queen._raise('QN400', 'unstarted must have a number for each lease', 'unstarted');
     END IF;
+    r_request.consumer_group := p_consumer_group;
+    r_request.seconds := p_seconds;
+    r_request.skip_locked := true;
+    r_request.alone := p_alone;
+    r_request.shared := p_shared;
+    r_request.timed_out := p_timed_out;
+    r_request.stopping := p_stopping;
+    r_request.alive := p_alive;
     RETURN QUERY
-    SELECT (u.ord - 1)::integer, e.renewed, e.expires_at, e.locked, e.exclusive
-    FROM unnest(p_lease_ids, p_unstarted) WITH ORDINALITY u (id, unstarted, ord)
-    CROSS JOIN LATERAL queen._extend_lease(v_tenant, u.id, p_seconds, p_skip_locked => true, p_alone => p_alone,
-        p_timed_out => p_timed_out, p_unstarted => u.unstarted,
-        p_group => p_consumer_group, p_alive => p_alive, p_stopping => p_stopping, p_shared => p_shared) e;
+    SELECT (lease.position - 1)::integer, extended.renewed, extended.expires_at, extended.locked, extended.exclusive
+    FROM unnest(p_lease_ids, p_unstarted) WITH ORDINALITY lease (id, unstarted, position)
+    CROSS JOIN LATERAL queen._extend_lease(r_request, lease.id, lease.unstarted) extended;
 END $$;
 COMMENT ON FUNCTION queen.log_extend_leases_v1(text[], integer, uuid, boolean, boolean, integer[], text, boolean, boolean, boolean) IS
 'Extends active leases to at least p_seconds from now, and returns one row for each. A lease whose cursor another '

@@ -30,7 +30,7 @@ DECLARE
     r_after record := queen._parse_page(p_order, '{newest,oldest}', p_limit, p_after);
     v_newest boolean := p_order = 'newest';
     v_budget bigint := greatest(p_budget, 1);
-    v_match jsonb := queen._as_jsonb(p_match::text);
+    r_filter queen._message_filter;
     v_messages json[] := '{}';
     v_bytes bigint := 0;
     v_partitions bigint := 0;
@@ -42,9 +42,14 @@ DECLARE
     r_part queen.partition_head;
     r_found record;
 BEGIN
+    r_filter.transaction_id := p_transaction_id;
+    r_filter.message_id := p_message_id;
+    r_filter.key := p_key;
+    r_filter.payload_text := p_text;
+    r_filter.payload_json := queen._as_jsonb(p_match::text);
     IF p_offset IS NOT NULL AND num_nulls(p_queue, p_partition) > 0 THEN
         PERFORM queen._raise('QN400', 'offset requires a queue and a partition', 'offset');
-    ELSIF p_match IS NOT NULL AND v_match IS NULL THEN
+    ELSIF p_match IS NOT NULL AND r_filter.payload_json IS NULL THEN
         PERFORM queen._raise('QN400', 'match must be JSON that the type jsonb accepts', 'match');
     ELSIF p_queue IS NOT NULL THEN
         PERFORM queen._find_queue(p_queue, v_tenant);
@@ -76,8 +81,8 @@ BEGIN
                 r_part.head_offset, r_part.oldest_live_at, r_part.head_stamp, coalesce(p_from, '-infinity')));
             v_high := least(CASE WHEN v_newest THEN v_at END, queen._offset_at_time(r_part.id, r_part.log_start,
                 r_part.head_offset, r_part.oldest_live_at, r_part.head_stamp, coalesce(p_to, 'infinity')) - 1);
-            r_found := queen._search_partition(r_part.id, v_low, v_high, r_part.txns_start, v_newest,
-                p_transaction_id, p_key, p_text, v_match, p_message_id, p_limit - cardinality(v_messages), v_budget);
+            r_found := queen._search_partition(r_part.id, v_low, v_high, r_part.txns_start, v_newest, r_filter,
+                p_limit - cardinality(v_messages), v_budget);
             v_budget := v_budget - greatest(r_found.cost, 1);
             FOREACH v_at IN ARRAY r_found.offsets LOOP
                 IF cardinality(v_messages) = p_limit OR v_bytes > 4194304 THEN

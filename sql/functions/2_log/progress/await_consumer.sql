@@ -1,12 +1,12 @@
 -- The lease of a last attempt also expires if an outage keeps its renewals and its ack from getting through. That is no
 -- crash, but only the consumer can say so, and after the outage another consumer's pop may arrive first.
 --
--- A consumer therefore extends such a lease with p_alive, and does so once more if it loses the lease. The first pop that
+-- A consumer therefore extends such a lease with the flag alive, and does so once more if it loses the lease. The first pop that
 -- finds the lease expired shows that the database can be reached again. It starts a wait for that extension, and the
 -- message becomes a dead letter only if the wait ends without it.
 
 /*
- * Records an extension with p_alive. One that has renewed the lease makes pops wait for the consumer. One that came too
+ * Records an extension with the flag alive. One that has renewed the lease makes pops wait for the consumer. One that came too
  * late marks the lease, or the wait that has replaced it, as shared, so that _expire_lease does not blame the message.
  *
  * Locks:     the cursors, or the open message. After a renewal the caller holds them.
