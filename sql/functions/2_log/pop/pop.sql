@@ -84,33 +84,3 @@ BEGIN
     END IF;
     RETURN v_slices;
 END $$;
-
--- Returns the id of a named partition as an array for _pop: empty if it does not exist, and NULL for a NULL name.
-CREATE OR REPLACE FUNCTION queen._partition_list(p_queue_id uuid, p_partition text) RETURNS uuid[]
-LANGUAGE plpgsql VOLATILE STRICT AS $$
-BEGIN
-    IF queen._is_bad_name(p_partition) THEN
-        PERFORM queen._check_name(p_partition, 'partition');
-    END IF;
-    RETURN ARRAY(SELECT p.id FROM queen._named_partition(p_queue_id, p_partition) p);
-END $$;
-
--- Records the partitions of a lease that covers several, or the runs of open messages if it has several. Any other
--- lease is found by its id alone.
-CREATE OR REPLACE FUNCTION queen._record_lease_members(p_slices queen.slice_row[]) RETURNS void
-LANGUAGE plpgsql VOLATILE AS $$
-BEGIN
-    IF NOT queen._is_open_lease(p_slices[1].lease_id) THEN
-        INSERT INTO queen.log_lease_members (lease_id, partition_ids, expires_at)
-        SELECT p_slices[1].lease_id, array_agg(DISTINCT s.partition_id), max(s.lease_expires_at)
-        FROM unnest(p_slices) s
-        HAVING p_slices[1].lease_id <> '' AND count(DISTINCT s.partition_id) > 1;
-    ELSIF queen._lease_length(p_slices[1].lease_id) = 0 THEN
-        INSERT INTO queen.log_lease_members (lease_id, partition_ids, spans, expires_at)
-        SELECT p_slices[1].lease_id, array_agg(r.partition_id), array_agg(r.span), p_slices[1].lease_expires_at
-        FROM (
-            SELECT s.partition_id, unnest(range_agg(int8range(s.first_offset, s.last_offset, '[]'))) AS span
-            FROM unnest(p_slices) s GROUP BY s.partition_id
-        ) r;
-    END IF;
-END $$;

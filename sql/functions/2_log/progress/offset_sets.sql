@@ -1,3 +1,14 @@
+-- Returns the offsets between two bounds, or none if a bound is NULL or they are in the wrong order.
+CREATE OR REPLACE FUNCTION queen._offsets(p_from bigint, p_to bigint) RETURNS int8multirange
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT CASE WHEN p_from <= p_to THEN int8multirange(int8range(p_from, p_to, '[]')) ELSE '{}' END
+$$;
+
+CREATE OR REPLACE FUNCTION queen._just(p_offset bigint) RETURNS int8range
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT int8range(p_offset, p_offset + 1)
+$$;
+
 -- Returns the members of a set of offsets in ascending order. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._each_offset(p_offsets int8multirange) RETURNS TABLE (at bigint)
 LANGUAGE sql IMMUTABLE AS $$

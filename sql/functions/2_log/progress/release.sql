@@ -1,6 +1,3 @@
--- Except for deliveries and batched completions, a function of this folder changes one cursor by reading it under its lock,
--- changing the row in memory, and passing the result to _store_cursor.
-
 -- Returns a cursor without its lease.
 CREATE OR REPLACE FUNCTION queen._without_lease(r queen.log_consumers) RETURNS queen.log_consumers
 LANGUAGE plpgsql IMMUTABLE AS $$
@@ -34,102 +31,8 @@ BEGIN
     RETURN queen._without_lease(r);
 END $$;
 
--- Writes a cursor that the caller has read under its lock. It cannot start a lease or change the state of the limits.
-CREATE OR REPLACE FUNCTION queen._store_cursor(r queen.log_consumers) RETURNS void
-LANGUAGE plpgsql VOLATILE AS $$
-BEGIN
-    UPDATE queen.log_consumers c
-    SET committed = r.committed, total_consumed = r.total_consumed, skipped = r.skipped, next_due = r.next_due,
-        batch_end = r.batch_end, worker_id = r.worker_id, lease_expires_at = r.lease_expires_at,
-        completed_lease_id = r.completed_lease_id, retry_at = r.retry_at,
-        attempt_offset = r.attempt_offset, attempt_end = r.attempt_end, attempt_count = r.attempt_count,
-        batch_retry_count = r.batch_retry_count, failed_offset = r.failed_offset, isolated_to = r.isolated_to,
-        expired_offset = r.expired_offset, expired_count = r.expired_count, handling = r.handling,
-        handling_to = r.handling_to, last_error = r.last_error, last_error_offset = r.last_error_offset,
-        last_error_at = r.last_error_at, last_stack = r.last_stack, stalled_since = r.stalled_since
-    WHERE c.partition_id = r.partition_id AND c.consumer_group = r.consumer_group;
-END $$;
-
 -- Ends the lease of a locked cursor without moving it.
 CREATE OR REPLACE FUNCTION queen._release_cursor(r queen.log_consumers) RETURNS void
 LANGUAGE sql VOLATILE AS $$
     SELECT queen._store_cursor(queen._without_lease(r))
 $$;
-
--- Locks a cursor FOR UPDATE and returns it, or NULL fields if there is none.
-CREATE OR REPLACE FUNCTION queen._lock_cursor(p_partition_id uuid, p_group text) RETURNS queen.log_consumers
-LANGUAGE plpgsql VOLATILE AS $$
-DECLARE
-    r queen.log_consumers;
-BEGIN
-    SELECT * INTO r FROM queen.log_consumers c WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group FOR UPDATE;
-    RETURN r;
-END $$;
-
-/*
- * Stores what a cursor without a lease says about one message in that message's row, or deletes the row if the cursor
- * has passed it. Returns when the message is due, or NULL if it is finished.
- *
- * Locks:     the caller holds the real cursor, whose next_due it must keep valid, and the row if there is one.
- */
-CREATE OR REPLACE FUNCTION queen._store_open_message(r_cursor queen.log_consumers, p_offset bigint) RETURNS timestamptz
-LANGUAGE plpgsql VOLATILE AS $$
-DECLARE
-    v_due timestamptz := coalesce(r_cursor.retry_at, clock_timestamp());
-BEGIN
-    DELETE FROM queen.log_open_messages m
-    WHERE m.partition_id = r_cursor.partition_id AND m.consumer_group = r_cursor.consumer_group
-      AND m."offset" = p_offset;
-    IF r_cursor.committed >= p_offset THEN
-        RETURN NULL;
-    END IF;
-    INSERT INTO queen.log_open_messages (partition_id, consumer_group, "offset", due_at, leased_at, worker_name,
-        attempts, failures, expiries, handling, last_error, last_error_at, last_stack, refused_at)
-    VALUES (r_cursor.partition_id, r_cursor.consumer_group, p_offset, v_due, r_cursor.lease_acquired_at,
-        r_cursor.worker_name,
-        CASE WHEN p_offset = r_cursor.attempt_offset THEN r_cursor.attempt_count
-            WHEN p_offset BETWEEN r_cursor.attempt_offset AND r_cursor.attempt_end THEN 1 ELSE 0 END,
-        CASE WHEN r_cursor.failed_offset < p_offset THEN 0 ELSE r_cursor.batch_retry_count END,
-        CASE WHEN p_offset = r_cursor.expired_offset THEN r_cursor.expired_count
-            WHEN p_offset <= r_cursor.isolated_to THEN 1 ELSE 0 END,
-        CASE WHEN p_offset <= r_cursor.handling_to THEN r_cursor.handling END,
-        CASE WHEN p_offset = r_cursor.last_error_offset THEN r_cursor.last_error END,
-        CASE WHEN p_offset = r_cursor.last_error_offset THEN r_cursor.last_error_at END,
-        CASE WHEN p_offset = r_cursor.failed_offset THEN r_cursor.last_stack END,
-        CASE WHEN p_offset = r_cursor.refused_offset THEN r_cursor.refused_at END);
-    RETURN v_due;
-END $$;
-
--- Sets a locked cursor's next_due to its exact value, which is not before p_from, and counts open messages that retention
--- has deleted as skipped.
-CREATE OR REPLACE FUNCTION queen._update_next_due(p_partition_id uuid, p_group text, p_from timestamptz, p_deleted bigint DEFAULT 0)
-RETURNS void
-LANGUAGE plpgsql VOLATILE AS $$
-DECLARE
-    v_due timestamptz := queen._first_due(p_partition_id, p_group, p_from);
-BEGIN
-    UPDATE queen.log_consumers c
-    SET next_due = v_due, skipped = nullif(coalesce(c.skipped, 0) + p_deleted, 0), total_consumed = c.total_consumed - p_deleted
-    WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group AND (c.next_due IS DISTINCT FROM v_due OR p_deleted > 0);
-END $$;
-
-/*
- * Ends the back-off of a message, unless it is no longer the one that ends at p_until.
- *
- * Locks:     the cursor, then the open message.
- */
-CREATE OR REPLACE FUNCTION queen._end_backoff(p_partition_id uuid, p_group text, p_offset bigint, p_until timestamptz)
-RETURNS void
-LANGUAGE plpgsql VOLATILE AS $$
-DECLARE
-    r queen.log_consumers := queen._lock_cursor(p_partition_id, p_group);
-    v_now timestamptz := clock_timestamp();
-BEGIN
-    UPDATE queen.log_open_messages m SET due_at = least(m.due_at, v_now)
-    WHERE m.partition_id = p_partition_id AND m.consumer_group = p_group AND m."offset" = p_offset
-      AND m.lease_id IS NULL AND m.due_at = p_until;
-    r.next_due := least(r.next_due, CASE WHEN FOUND THEN v_now END);
-    -- The delay of a task counts from retry_at, so it stays set.
-    r.retry_at := least(r.retry_at, CASE WHEN r.retry_at = p_until THEN statement_timestamp() END);
-    PERFORM queen._store_cursor(r), queen._record_lease_changes(ARRAY[p_partition_id], ARRAY[p_group]);
-END $$;

@@ -111,17 +111,6 @@ BEGIN
     END IF;
 END $$;
 
--- Returns the offsets between two bounds, or none if a bound is NULL or they are in the wrong order.
-CREATE OR REPLACE FUNCTION queen._offsets(p_from bigint, p_to bigint) RETURNS int8multirange
-LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
-    SELECT CASE WHEN p_from <= p_to THEN int8multirange(int8range(p_from, p_to, '[]')) ELSE '{}' END
-$$;
-
-CREATE OR REPLACE FUNCTION queen._just(p_offset bigint) RETURNS int8range
-LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
-    SELECT int8range(p_offset, p_offset + 1)
-$$;
-
 -- Returns how often a cursor's next message has been delivered. As in a pop, deliveries behind another message of a
 -- batch count as one.
 CREATE OR REPLACE FUNCTION queen._deliveries(

@@ -49,40 +49,28 @@ BEGIN
     END IF;
 END $$;
 
--- Converts the ASCII letters of every element to lower case.
-CREATE OR REPLACE FUNCTION queen._lower_all(p_texts text[]) RETURNS text[]
-LANGUAGE sql STABLE AS $$
-    SELECT lower(p_texts::text COLLATE "C")::text[]
-$$;
-
--- Reports whether a tenant may acknowledge in a partition. For the default tenant it returns true for a missing
--- partition, and NULL for one of a deleted queue or another tenant; callers report both as an unknown consumer.
-CREATE OR REPLACE FUNCTION queen._owns_partition(
-    p_tenant_id uuid,
-    p_partition_id uuid
-) RETURNS boolean
+-- Raises QN400 unless the arrays of a completion are lists of equal length, no offset is NULL and the isolation
+-- level is READ COMMITTED.
+CREATE OR REPLACE FUNCTION queen._check_positions(
+    p_partition_ids uuid[],
+    p_groups text[],
+    p_lease_ids text[],
+    p_offsets bigint[]
+) RETURNS void
 LANGUAGE plpgsql STABLE AS $$
-DECLARE
-    v_owner uuid;
 BEGIN
-    SELECT o.tenant_id INTO v_owner FROM queen._owner(p_partition_id) o;
-    IF v_owner = p_tenant_id THEN
-        RETURN true;
-    ELSIF p_tenant_id <> '00000000-0000-0000-0000-000000000001' THEN
-        RETURN false;
+    IF current_setting('transaction_isolation') <> 'read committed' THEN
+        PERFORM queen._require_read_committed();
+    ELSIF array_dims(p_offsets) = ALL (ARRAY[array_dims(p_partition_ids), array_dims(p_groups), array_dims(p_lease_ids)])
+        AND queen._is_list(p_offsets) AND array_position(p_offsets, NULL) IS NULL THEN
+        RETURN; -- this test costs half as much as those below
+    ELSIF NOT (queen._is_list(p_partition_ids) AND queen._is_list(p_groups) AND queen._is_list(p_lease_ids)
+        AND queen._is_list(p_offsets)) THEN
+        PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'p_offsets');
+    ELSIF cardinality(p_groups) IS DISTINCT FROM cardinality(p_partition_ids)
+       OR cardinality(p_lease_ids) IS DISTINCT FROM cardinality(p_partition_ids)
+       OR cardinality(p_offsets) IS DISTINCT FROM cardinality(p_partition_ids)
+       OR array_position(p_offsets, NULL) IS NOT NULL THEN
+        PERFORM queen._raise('QN400', 'the arrays must be equally long, and no offset null', 'p_offsets');
     END IF;
-    RETURN CASE WHEN NOT FOUND THEN true END;
 END $$;
-
--- Returns the errors of p_items acks that share one. An item without an error gets the first one of its group, so a
--- long text need not be repeated.
-CREATE OR REPLACE FUNCTION queen._shared_error(p_error text, p_items integer) RETURNS text[]
-LANGUAGE sql IMMUTABLE AS $$
-    SELECT CASE WHEN p_items > 0 THEN p_error || array_fill(NULL::text, ARRAY[p_items - 1]) END
-$$;
-
--- Returns the error or stack trace of an item, or else the first one of its group.
-CREATE OR REPLACE FUNCTION queen._text_of_item(p_texts text[], p_item integer) RETURNS text
-LANGUAGE sql IMMUTABLE AS $$
-    SELECT coalesce(nullif(p_texts[p_item], ''), (array_remove(array_remove(p_texts, NULL), ''))[1])
-$$;
