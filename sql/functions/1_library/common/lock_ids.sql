@@ -125,10 +125,16 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT uuid_hash_extended(p_id, -3)
 $$;
 
--- Guards a message that is being canceled. With a queue's id and the offset -1, it stands for all its messages.
+-- Guards a message that is being canceled.
 CREATE OR REPLACE FUNCTION queen._message_lock(p_partition_id uuid, p_offset bigint) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT uuid_hash_extended(p_partition_id, p_offset)
+$$;
+
+-- Takes the place of _message_lock for all messages of a queue, in a transaction that cancels very many.
+CREATE OR REPLACE FUNCTION queen._all_messages_lock(p_queue_id uuid) RETURNS bigint
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT queen._message_lock(p_queue_id, -1)
 $$;
 
 -- Shows that a transaction may add to a journal. It is held in shared mode, except by a patch and to close a mailbox, and tested

@@ -17,14 +17,14 @@ CREATE OR REPLACE FUNCTION queen._ack_open_lease(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_ack queen._ack_request;
-    r_out queen.completion_row;
+    r_result queen.completion_row;
     v_owned boolean := p_tenant_id IS NULL OR queen._owns_partition(p_tenant_id, p_partition_id);
-    v_last bigint := (SELECT max(s.last_offset) FROM queen._lease_spans(p_lease_id, p_partition_id) s);
+    v_last_offset bigint := (SELECT max(s.last_offset) FROM queen._lease_spans(p_lease_id, p_partition_id) s);
 BEGIN
     IF v_owned IS NOT TRUE THEN
         RETURN queen._completion_result(p_item,
             CASE WHEN NOT v_owned THEN 'partition not owned by tenant' ELSE 'consumer not found' END);
-    ELSIF p_offset > v_last THEN
+    ELSIF p_offset > v_last_offset THEN
         RETURN queen._completion_result(p_item, 'position beyond leased batch');
     END IF;
     r_ack.partition_id := p_partition_id;
@@ -37,14 +37,14 @@ BEGIN
         SELECT m."offset" FROM queen._leased_messages(p_lease_id, p_partition_id, p_group) m
         WHERE (m."offset" >= p_offset) IS NOT TRUE);
     IF p_offset IS NOT NULL OR r_ack.offsets = '{}' THEN
-        r_ack.offsets := r_ack.offsets || greatest(coalesce(p_offset, v_last), 0);
+        r_ack.offsets := r_ack.offsets || greatest(coalesce(p_offset, v_last_offset), 0);
     END IF;
     r_ack.statuses := array_fill(p_status, ARRAY[cardinality(r_ack.offsets)]);
     SELECT p_item, min(a.error), bool_or(a.lease_released), bool_or(a.noop),
            count(*) FILTER (WHERE a.success AND NOT a.noop AND p_status = 'completed'), NULL::bigint
-    INTO r_out
+    INTO r_result
     FROM queen._ack_open_messages(r_ack) a
     HAVING count(*) > 0;
-    PERFORM queen._touch_partition_groups(ARRAY[p_partition_id], ARRAY[p_group]) WHERE r_out.completed > 0;
-    RETURN r_out;
+    PERFORM queen._touch_partition_groups(ARRAY[p_partition_id], ARRAY[p_group]) WHERE r_result.completed > 0;
+    RETURN r_result;
 END $$;

@@ -21,7 +21,8 @@ DECLARE
     v_count integer := coalesce(cardinality(p_transaction_ids), 0);
     v_group text := coalesce(p_group, '__QUEUE_MODE__');
 BEGIN
-    -- The usual ack completes a whole batch, and then needs none of the checks of log_ack_v2.
+    -- The usual ack completes a whole batch, and then needs none of the checks of log_ack_v2. The CASE tries that, and is true
+    -- if it has succeeded.
     IF (p_status = 'completed') IS TRUE AND v_count > 0 AND queen._is_list(p_transaction_ids)
        AND current_setting('transaction_isolation') = 'read committed'
        AND (CASE WHEN v_count = 1 AND p_transaction_ids[1] IS NOT NULL
@@ -35,19 +36,21 @@ BEGIN
         END LOOP;
     ELSE
         IF v_count = 1 AND lower(p_status COLLATE "C") = 'completed' AND p_transaction_ids[1] IS NOT NULL THEN
+            -- A worker may still send the outputs of the jobs that this ack completes. In an ordered lease these end at the
+            -- offset of the id, and -1 means that it is not in the batch.
             PERFORM queen._await_outputs(queen._current_tenant(), p_partition_id, v_group, p_lease_id,
-                CASE WHEN c.worker_id = p_lease_id COLLATE "C"
-                THEN coalesce((queen._resolve_ids(p_partition_id, CASE WHEN c.lease_conflated THEN c.batch_end - 1 ELSE c.committed END,
-                    c.batch_end, p_transaction_ids)).at[1], -1) END)
+                p_last => CASE WHEN c.worker_id = p_lease_id COLLATE "C" THEN coalesce((queen._resolve_ids(p_partition_id,
+                    CASE WHEN c.lease_conflated THEN c.batch_end - 1 ELSE c.committed END, c.batch_end, p_transaction_ids)).at[1], -1) END)
             FROM queen.log_consumers c
             WHERE c.partition_id = p_partition_id AND c.consumer_group = v_group
               AND (queen._is_open_lease(p_lease_id) OR queen._may_be_worker(c.worker_name));
         END IF;
         RETURN QUERY
-        SELECT r.*
+        SELECT result.*
         FROM queen.log_ack_v2(ARRAY[p_partition_id], ARRAY[v_group], ARRAY[p_lease_id], ARRAY[v_count], p_transaction_ids,
-            array_fill(left(p_status, 16), ARRAY[v_count]), queen._shared_error(queen._storable_error(p_partition_id, p_error), v_count)) a
-        CROSS JOIN LATERAL queen._refuse_repeat(a, p_lease_id) r;
+            array_fill(left(p_status, 16), ARRAY[v_count]),
+            queen._shared_error(queen._storable_error(p_partition_id, p_error), v_count)) acked
+        CROSS JOIN LATERAL queen._refuse_repeat(acked, p_lease_id) result;
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;

@@ -1,5 +1,6 @@
 /*
- * Applies any acks of one (partition, group, lease) and returns one result per item.
+ * Applies any acks of one (partition, group, lease) and returns one result per item. With skip_locked, it returns none if
+ * the cursor is locked.
  *
  * Locks:     the cursor, FOR UPDATE. For an open lease, the cursor only if an item is not completed, and then the messages.
  * Isolation: READ COMMITTED.
@@ -11,7 +12,7 @@ DECLARE
     r_cursor queen.log_consumers;
     r_resolved record;
     r_decision queen._ack_decision;
-    v_ids text[] := r_ack.transaction_ids;
+    v_transaction_ids text[] := r_ack.transaction_ids;
     v_statuses text[] := queen._lower_all(r_ack.statuses);
     v_error text;
     r_after queen.log_consumers;
@@ -19,6 +20,7 @@ BEGIN
     IF queen._is_open_lease(r_ack.lease_id) THEN
         RETURN QUERY SELECT * FROM queen._ack_open_messages(r_ack);
         RETURN;
+    -- 1. Lock the cursor.
     ELSIF r_ack.skip_locked THEN
         SELECT * INTO r_cursor FROM queen.log_consumers c
         WHERE c.partition_id = r_ack.partition_id AND c.consumer_group = r_ack.consumer_group
@@ -40,18 +42,21 @@ BEGIN
             p_last => max(u.at))
         FROM unnest(r_ack.offsets, v_statuses) u (at, status) WHERE u.status = 'completed';
     END IF;
+
+    -- 2. Answer an ack that repeats the last completion, or that does not have the lease.
     IF (r_ack.allow_repeat AND r_cursor.completed_lease_id = r_ack.lease_id COLLATE "C") IS TRUE
        AND 'completed' = ALL (v_statuses)
-       AND true = ALL ((queen._resolve_ids(r_ack.partition_id, r_cursor.committed, r_cursor.committed, v_ids)).below)
+       AND true = ALL ((queen._resolve_ids(r_ack.partition_id, r_cursor.committed, r_cursor.committed, v_transaction_ids)).below)
     THEN
         RETURN QUERY
-        SELECT r.* FROM generate_series(0, cardinality(v_ids) - 1) i, queen._ack_result(i, p_noop => true) r;
+        SELECT r.* FROM generate_series(0, cardinality(v_transaction_ids) - 1) i, queen._ack_result(i, p_noop => true) r;
         RETURN;
     END IF;
     v_error := queen._lease_error(r_cursor, r_ack.lease_id, r_ack.require_lease);
     IF v_error IS NOT NULL THEN
-        -- An ack for a later message of the batch would complete those before it.
-        IF r_cursor.worker_id = r_ack.lease_id COLLATE "C" AND cardinality(v_ids) = 1
+        -- An expired lease can still give back a job that never started, but only its first message: an ack for a later one would
+        -- complete those before it.
+        IF r_cursor.worker_id = r_ack.lease_id COLLATE "C" AND cardinality(v_transaction_ids) = 1
            AND (r_cursor.lease_conflated OR r_cursor.attempt_offset IN (r_cursor.batch_end, r_ack.offsets[1]))
            AND queen._takes_back_start(r_ack.partition_id, r_cursor.committed + 1, r_cursor.batch_end, v_statuses[1],
                r_ack.retry_after_ms[1])
@@ -60,24 +65,27 @@ BEGIN
         END IF;
     END IF;
     IF v_error IS NOT NULL THEN
-        RETURN QUERY SELECT r.* FROM generate_series(0, cardinality(v_ids) - 1) i, queen._ack_result(i, v_error) r;
+        RETURN QUERY SELECT r.* FROM generate_series(0, cardinality(v_transaction_ids) - 1) i, queen._ack_result(i, v_error) r;
         RETURN;
     END IF;
 
+    -- 3. Find the offset of each item.
     IF r_cursor.lease_conflated AND r_cursor.batch_end IS NOT NULL THEN
-        r_resolved := queen._resolve_latest(r_ack.partition_id, r_cursor.committed, r_cursor.batch_end, v_ids);
+        r_resolved := queen._resolve_latest(r_ack.partition_id, r_cursor.committed, r_cursor.batch_end, v_transaction_ids);
     ELSE
-        r_resolved := queen._resolve_ids(r_ack.partition_id, r_cursor.committed, r_cursor.batch_end, v_ids);
+        r_resolved := queen._resolve_ids(r_ack.partition_id, r_cursor.committed, r_cursor.batch_end, v_transaction_ids);
     END IF;
     IF r_ack.lease_id <> '' AND 0 <= ANY (r_ack.offsets) THEN
         r_resolved := queen._resolve_offsets(r_cursor, r_ack.offsets, r_resolved.at, r_resolved.below);
     END IF;
+
+    -- 4. Decide what the items do to the cursor, and store that.
     r_decision := queen._decide_acks(r_cursor, r_resolved.at, v_statuses, r_ack);
     IF r_decision.committed > r_cursor.committed OR r_decision.released THEN
-        IF cardinality(v_ids) = 1 AND r_resolved.at[1] > r_cursor.committed + 1 AND queen._may_be_worker(r_cursor.worker_name) THEN
+        IF cardinality(v_transaction_ids) = 1 AND r_resolved.at[1] > r_cursor.committed + 1
+            AND queen._may_be_worker(r_cursor.worker_name) THEN
             PERFORM queen._await_outputs(p_tenant_id => NULL, p_partition_id => r_ack.partition_id, p_group => r_ack.consumer_group,
-                p_lease_id => r_cursor.worker_id,
-                p_last => least(r_decision.committed, r_resolved.at[1] - 1));
+                p_lease_id => r_cursor.worker_id, p_last => least(r_decision.committed, r_resolved.at[1] - 1));
         END IF;
         r_after := queen._acknowledge(r_cursor, r_ack, r_decision, r_resolved.at, v_statuses);
         IF r_after.retry_at IS NOT NULL THEN
@@ -92,18 +100,19 @@ BEGIN
         END IF;
     END IF;
 
+    -- 5. Answer each item. at is NULL for one that is not in the batch, and below then tells whether the cursor has passed it.
     RETURN QUERY
-    SELECT (u.ord - 1)::integer AS item, v.error IS NULL AS success, v.error, r_decision.released,
-           coalesce(r_decision.dead_lettered AND u.at = r_decision.stop_offset, false) AS dlq,
-           u.at IS NULL AND u.below AND u.status = 'completed' AS noop,
+    SELECT (acked.ord - 1)::integer AS item, verdict.error IS NULL AS success, verdict.error, r_decision.released,
+           coalesce(r_decision.dead_lettered AND acked.at = r_decision.stop_offset, false) AS dlq,
+           acked.at IS NULL AND acked.below AND acked.status = 'completed' AS noop,
            CASE WHEN r_cursor.lease_conflated AND r_decision.finished AND r_decision.stop_offset IS NULL
-                AND u.at = r_cursor.batch_end THEN r_cursor.batch_end - r_cursor.committed - 1 END AS conflated
-    FROM unnest(r_resolved.at, r_resolved.below, v_statuses) WITH ORDINALITY u (at, below, status, ord)
+                AND acked.at = r_cursor.batch_end THEN r_cursor.batch_end - r_cursor.committed - 1 END AS conflated
+    FROM unnest(r_resolved.at, r_resolved.below, v_statuses) WITH ORDINALITY acked (at, below, status, ord)
     CROSS JOIN LATERAL (SELECT CASE
-        WHEN u.at IS NULL AND NOT u.below
+        WHEN acked.at IS NULL AND NOT acked.below
             THEN 'unresolvable: no delivered message has this transactionId; if it is leased it comes again'
-        WHEN u.at IS NULL AND u.status <> 'completed' THEN 'already committed: the cursor has passed this message'
-        WHEN u.status <> 'completed' AND r_cursor.batch_end IS NULL THEN 'no leased batch'
-    END AS error) v
-    ORDER BY u.ord;
+        WHEN acked.at IS NULL AND acked.status <> 'completed' THEN 'already committed: the cursor has passed this message'
+        WHEN acked.status <> 'completed' AND r_cursor.batch_end IS NULL THEN 'no leased batch'
+    END AS error) verdict
+    ORDER BY acked.ord;
 END $$;

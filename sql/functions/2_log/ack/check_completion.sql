@@ -21,6 +21,7 @@ BEGIN
     ELSIF r_cursor.completed_lease_id = p_lease_id COLLATE "C" AND (p_offset > r_cursor.committed) IS NOT TRUE THEN
         repeated := true;
     ELSE
+        -- A missing lease id becomes one that matches no lease, because _lease_error would accept it.
         error := coalesce(queen._lease_error(r_cursor, coalesce(nullif(p_lease_id, ''), '-'), p_require_lease => true),
             CASE WHEN r_cursor.batch_end IS NULL THEN 'no leased batch'
                  WHEN p_offset > r_cursor.batch_end THEN 'position beyond leased batch' END);

@@ -45,49 +45,50 @@ CREATE OR REPLACE FUNCTION queen._span_occurrences(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_seed bigint := queen._id_seed(p_partition_id);
-    v_first bigint;
-    v_gaps boolean := (
+    v_first_base bigint;
+    v_has_gaps boolean := (
         SELECT p.removed_frames > 0 OR p.restricted_to > p_committed FROM queen.log_partitions p
         WHERE p.id = p_partition_id);
 BEGIN
-    v_first := (
+    v_first_base := (
         SELECT c.base_offset FROM queen.log_txns c
         WHERE c.partition_id = p_partition_id AND c.base_offset <= p_committed + 1
         ORDER BY c.base_offset DESC LIMIT 1);
     RETURN QUERY
-    SELECT o.h, t.base_offset + o.ord - 1, coalesce(t.base_offset + o.ord - 1 <> ALL (t.kept), false)
+    SELECT frame.hash, sidecar.base_offset + frame.ord - 1, coalesce(sidecar.base_offset + frame.ord - 1 <> ALL (sidecar.kept), false)
     FROM (
-        SELECT x.base_offset, x.hashes, CASE WHEN v_gaps THEN (
+        SELECT x.base_offset, x.hashes, CASE WHEN v_has_gaps THEN (
                    SELECT CASE WHEN s.only_group <> p_group THEN '{}' ELSE s.offsets END FROM queen.log_segments s
                    WHERE s.partition_id = x.partition_id AND s.base_offset = x.base_offset) END AS kept
         FROM queen.log_txns x
         WHERE x.partition_id = p_partition_id
-          AND x.base_offset >= coalesce(v_first, p_committed + 1)
-          AND x.base_offset <= coalesce(p_batch_end, 9223372036854775807)
+          AND x.base_offset >= coalesce(v_first_base, p_committed + 1)
+          AND x.base_offset <= coalesce(p_batch_end, queen._max_offset())
         ORDER BY x.base_offset
         LIMIT CASE WHEN p_batch_end IS NULL THEN 1000 END
-    ) t
-    CROSS JOIN LATERAL unnest(t.hashes) WITH ORDINALITY o (h, ord)
-    WHERE t.base_offset + o.ord - 1 > p_committed
-      AND (p_batch_end IS NULL OR t.base_offset + o.ord - 1 <= p_batch_end);
+    ) sidecar
+    CROSS JOIN LATERAL unnest(sidecar.hashes) WITH ORDINALITY frame (hash, ord)
+    WHERE sidecar.base_offset + frame.ord - 1 > p_committed
+      AND (p_batch_end IS NULL OR sidecar.base_offset + frame.ord - 1 <= p_batch_end);
     IF p_batch_end IS NULL THEN
         RETURN;
     END IF;
+    -- The segments whose sidecar rows have been purged.
     RETURN QUERY
-    SELECT hashtextextended(coalesce(f.txn, queen._frame_id(s.id_base, f.off - s.base_offset)::text) COLLATE "C",
-        v_seed), f.off, (s.only_group <> p_group) IS TRUE
+    SELECT hashtextextended(coalesce(frame.txn, queen._frame_id(s.id_base, frame.at - s.base_offset)::text) COLLATE "C",
+        v_seed), frame.at, (s.only_group <> p_group) IS TRUE
     FROM queen.log_segments s
     CROSS JOIN LATERAL (
-        SELECT u.txn, coalesce(u.off, s.base_offset + u.ord - 1) AS off
-        FROM unnest(s.payloads, s.transaction_ids, s.offsets) WITH ORDINALITY u (payload, txn, off, ord)
-    ) f
+        SELECT u.txn, coalesce(u.at, s.base_offset + u.ord - 1) AS at
+        FROM unnest(s.payloads, s.transaction_ids, s.offsets) WITH ORDINALITY u (payload, txn, at, ord)
+    ) frame
     WHERE s.partition_id = p_partition_id
       AND s.base_offset >= coalesce((
             SELECT c.base_offset FROM queen.log_segments c
             WHERE c.partition_id = p_partition_id AND c.base_offset <= p_committed + 1
             ORDER BY c.base_offset DESC LIMIT 1), p_committed + 1)
       AND s.base_offset <= p_batch_end
-      AND f.off > p_committed AND f.off <= p_batch_end
+      AND frame.at > p_committed AND frame.at <= p_batch_end
       AND NOT EXISTS (
           SELECT FROM queen.log_txns t WHERE t.partition_id = s.partition_id AND t.base_offset = s.base_offset OFFSET 0);
 END $$;

@@ -22,22 +22,23 @@ BEGIN
     PERFORM queen._check_positions(p_partition_ids, p_consumer_groups, p_lease_ids, p_offsets);
     IF p_ok THEN
         v_rows := queen._complete_leases(p_tenant_id => NULL, p_partition_ids => coalesce(p_partition_ids, '{}'),
-            p_groups => p_consumer_groups, p_lease_ids => p_lease_ids,
-            p_offsets => p_offsets, p_skip_locked => false, p_from_worker => true);
+            p_groups => p_consumer_groups, p_lease_ids => p_lease_ids, p_offsets => p_offsets,
+            p_skip_locked => false, p_from_worker => true);
     ELSE
         v_rows := queen._release_leases(p_partition_ids, p_consumer_groups, p_lease_ids, p_offsets);
     END IF;
     -- Unlike log_complete_v1, this function rejects a lease that has been completed.
     RETURN QUERY
-    SELECT r.item, e.error IS NULL, e.error, r.lease_released, false, r.noop AND e.error IS NULL, r.conflated
-    FROM unnest(v_rows) r
+    SELECT completion.item, verdict.error IS NULL, verdict.error, completion.lease_released, false,
+        completion.noop AND verdict.error IS NULL, completion.conflated
+    FROM unnest(v_rows) completion
     CROSS JOIN LATERAL (
-        SELECT CASE WHEN NOT r.noop THEN r.error
-            WHEN queen._is_open_lease(p_lease_ids[r.item + 1]) THEN 'invalid or expired lease' ELSE (
+        SELECT CASE WHEN NOT completion.noop THEN completion.error
+            WHEN queen._is_open_lease(p_lease_ids[completion.item + 1]) THEN 'invalid or expired lease' ELSE (
             SELECT 'invalid or expired lease' FROM queen.log_consumers c
-            WHERE c.partition_id = p_partition_ids[r.item + 1] AND c.consumer_group = p_consumer_groups[r.item + 1]
-              AND c.completed_lease_id = p_lease_ids[r.item + 1]) END AS error
-    ) e;
+            WHERE c.partition_id = p_partition_ids[completion.item + 1] AND c.consumer_group = p_consumer_groups[completion.item + 1]
+              AND c.completed_lease_id = p_lease_ids[completion.item + 1]) END AS error
+    ) verdict;
 END $$;
 COMMENT ON FUNCTION queen.log_ack_upto_v1(uuid[], text[], text[], bigint[], boolean) IS
 'Completes all leased messages up to the given offsets, for consumers that track offsets instead of transaction ids.';

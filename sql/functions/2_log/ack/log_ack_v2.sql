@@ -1,6 +1,6 @@
 /*
- * Acknowledges messages by transaction id for a server. Group g is p_counts[g] consecutive items for
- * (p_partition_ids[g], p_consumer_groups[g], p_lease_ids[g]); a NULL or empty lease id means none. With p_skip_locked,
+ * Acknowledges messages by transaction id for a server. The items come in groups: group g is p_counts[g] consecutive items for
+ * (p_partition_ids[g], p_consumer_groups[g], p_lease_ids[g]). A NULL or empty lease id means none. With p_skip_locked,
  * groups whose cursor is locked return no rows and must be sent again.
  *
  * Locks:     cursors in (partition, group) order, FOR UPDATE, each before its open messages. A completion of open messages locks
@@ -31,15 +31,15 @@ AS $$
 DECLARE
     r_group record;
     r_ack queen._ack_request;
-    r_done queen.completion_row;
-    v_leases text[];
+    r_completion queen.completion_row;
+    v_whole_leases text[]; -- the lease of each group that completes its whole batch, and otherwise NULL
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_items integer := cardinality(p_transaction_ids);
-    v_ends integer[];
-    v_locked boolean := false; -- the cursor of r_ack was locked
+    v_ends integer[]; -- the position of each group's last item
+    v_was_skipped boolean := false; -- the cursor of r_ack was locked
     v_touched_ids uuid[] := '{}'::uuid[];
     v_touched_groups text[] := '{}'::text[];
-    v_done integer[] := '{}'::integer[];
+    v_answered_groups integer[] := '{}'::integer[];
 BEGIN
     PERFORM queen._check_ack(p_partition_ids, p_consumer_groups, p_lease_ids, p_counts, p_transaction_ids, p_statuses,
         p_errors);
@@ -55,56 +55,67 @@ BEGIN
     ELSIF NOT queen._is_list(p_stacks) THEN
         PERFORM queen._raise('QN400', 'p_stacks must have one dimension and begin at 1', 'p_stacks');
     END IF;
+
+    -- 1. The short path for one completed message.
     IF p_counts = '{1}' AND p_statuses[1] = 'completed' AND queen._complete_one(v_tenant, p_partition_ids[1],
         p_consumer_groups[1], p_lease_ids[1], p_offset => NULL, p_transaction_id => p_transaction_ids[1]) IS NOT NULL THEN
         RETURN NEXT queen._ack_result(0, p_lease_released => true);
         RETURN;
     END IF;
-    v_ends := queen._running_sums(p_counts);
-    -- Whole batches are completed together. Without p_skip_locked, that could lock cursors out of order. Only the first
+
+    -- 2. Whole batches are completed together. Without p_skip_locked, that could lock cursors out of order. Only the first
     -- group of a partition takes part, so that a later one cannot overtake it.
+    v_ends := queen._running_sums(p_counts);
     IF v_items > 0 AND (cardinality(p_partition_ids) = 1 OR p_skip_locked) THEN
-        v_leases := queen._whole_batches(p_partition_ids, p_consumer_groups, p_lease_ids, v_ends, p_transaction_ids,
+        v_whole_leases := queen._whole_batches(p_partition_ids, p_consumer_groups, p_lease_ids, v_ends, p_transaction_ids,
             p_statuses);
         IF cardinality(p_partition_ids) > 1 THEN
-            v_leases := ARRAY(
+            v_whole_leases := ARRAY(
                 SELECT CASE WHEN row_number() OVER (PARTITION BY u.id ORDER BY u.ord) = 1 THEN u.lease END
-                FROM unnest(p_partition_ids, v_leases) WITH ORDINALITY u (id, lease, ord)
+                FROM unnest(p_partition_ids, v_whole_leases) WITH ORDINALITY u (id, lease, ord)
                 ORDER BY u.ord);
         END IF;
-        FOREACH r_done IN ARRAY queen._advance_cursors(v_tenant, p_partition_ids, p_consumer_groups, v_leases, p_offsets => NULL,
-            p_from_worker => false)
+        FOREACH r_completion IN ARRAY queen._advance_cursors(v_tenant, p_partition_ids, p_consumer_groups, v_whole_leases,
+            p_offsets => NULL, p_from_worker => false)
         LOOP
-            v_done := array_append(v_done, r_done.item + 1);
-            FOR i IN v_ends[r_done.item + 1] - p_counts[r_done.item + 1]..v_ends[r_done.item + 1] - 1 LOOP
+            v_answered_groups := array_append(v_answered_groups, r_completion.item + 1);
+            FOR i IN v_ends[r_completion.item + 1] - p_counts[r_completion.item + 1]..v_ends[r_completion.item + 1] - 1 LOOP
                 RETURN NEXT queen._ack_result(i, p_lease_released => true);
             END LOOP;
         END LOOP;
-        IF cardinality(v_done) = cardinality(p_partition_ids) THEN
+        IF cardinality(v_answered_groups) = cardinality(p_partition_ids) THEN
             RETURN;
         END IF;
     END IF;
+
+    -- 3. Open leases of one message that was not completed are released together.
     r_ack.require_lease := p_require_lease;
     r_ack.skip_locked := p_skip_locked;
     r_ack.allow_repeat := true;
     IF NOT 'completed' = ALL (p_statuses) AND (SELECT bool_or(queen._is_open_lease(l)) FROM unnest(p_lease_ids) l) THEN
-        r_ack := ROW(NULL, NULL, NULL, p_transaction_ids, p_statuses, p_errors, p_offsets, p_retry_after_ms, p_default_retry_after_ms,
-            p_require_lease, p_skip_locked, true, p_stacks, p_retry_after_seconds);
-        FOR r_group IN SELECT * FROM queen._release_single_leases(v_tenant, p_partition_ids, p_consumer_groups, p_lease_ids, v_ends, r_ack) LOOP
-            v_done := array_append(v_done, r_group.grp);
-            RETURN NEXT ROW(v_ends[r_group.grp] - 1, true, NULL, true, r_group.dead_lettered, false, NULL)::queen.ack_row;
+        SELECT p_transaction_ids, p_statuses, p_errors, p_stacks, p_offsets,
+            p_retry_after_ms, p_default_retry_after_ms, p_retry_after_seconds
+        INTO r_ack.transaction_ids, r_ack.statuses, r_ack.errors, r_ack.stacks, r_ack.offsets,
+            r_ack.retry_after_ms, r_ack.default_retry_after_ms, r_ack.retry_after_seconds;
+        FOR r_group IN
+            SELECT * FROM queen._release_single_leases(v_tenant, p_partition_ids, p_consumer_groups, p_lease_ids, v_ends, r_ack)
+        LOOP
+            v_answered_groups := array_append(v_answered_groups, r_group.grp);
+            RETURN NEXT queen._ack_result(v_ends[r_group.grp] - 1, p_lease_released => true, p_dlq => r_group.dead_lettered);
         END LOOP;
     END IF;
+
+    -- 4. The other groups, one by one in the order of their locks.
     FOR r_group IN
         SELECT u.id, u.consumer_group, u.lease_id, u.last_item - u.items + 1 AS first_item, u.last_item,
                queen._owns_partition(v_tenant, u.id) AS owned
         FROM unnest(p_partition_ids, p_consumer_groups, p_lease_ids, p_counts, v_ends)
             WITH ORDINALITY u (id, consumer_group, lease_id, items, last_item, ord)
-        WHERE u.items > 0 AND u.ord NOT IN (SELECT unnest(v_done))
+        WHERE u.items > 0 AND u.ord NOT IN (SELECT unnest(v_answered_groups))
         ORDER BY u.id, u.consumer_group COLLATE "C", u.ord
     LOOP
         -- Apply all groups of a cursor or none, so that a later one cannot overtake a skipped one.
-        CONTINUE WHEN v_locked AND r_group.id = r_ack.partition_id AND NOT queen._is_open_lease(r_group.lease_id)
+        CONTINUE WHEN v_was_skipped AND r_group.id = r_ack.partition_id AND NOT queen._is_open_lease(r_group.lease_id)
             AND r_group.consumer_group = r_ack.consumer_group COLLATE "C";
         IF r_group.owned IS NOT TRUE THEN
             RETURN QUERY SELECT r.* FROM generate_series(r_group.first_item - 1, r_group.last_item - 1) i,
@@ -128,7 +139,7 @@ BEGIN
         RETURN QUERY
         SELECT a.item + r_group.first_item - 1, a.success, a.error, a.lease_released, a.dlq, a.noop, a.conflated
         FROM queen._apply_acks(r_ack) a;
-        v_locked := NOT FOUND;
+        v_was_skipped := NOT FOUND;
     END LOOP;
     PERFORM queen._touch_partition_groups(v_touched_ids, v_touched_groups);
 END $$;

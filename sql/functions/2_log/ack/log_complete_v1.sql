@@ -21,7 +21,7 @@ LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 AS $$
 DECLARE
-    r_row queen.completion_row;
+    r_completion queen.completion_row;
     v_completed bigint;
 BEGIN
     PERFORM queen._check_positions(p_partition_ids, p_consumer_groups, p_lease_ids, p_offsets);
@@ -31,10 +31,10 @@ BEGIN
         RETURN NEXT queen._completion_result(0, p_lease_released => true, p_completed => v_completed);
         RETURN;
     END IF;
-    FOREACH r_row IN ARRAY queen._complete_leases(queen._tenant(p_tenant_id), coalesce(p_partition_ids, '{}'),
-        p_consumer_groups, p_lease_ids, p_offsets, p_skip_locked IS TRUE, p_from_worker => true)
+    FOREACH r_completion IN ARRAY queen._complete_leases(queen._tenant(p_tenant_id), coalesce(p_partition_ids, '{}'),
+        p_consumer_groups, p_lease_ids, p_offsets, p_skip_locked => p_skip_locked IS TRUE, p_from_worker => true)
     LOOP
-        RETURN NEXT r_row;
+        RETURN NEXT r_completion;
     END LOOP;
 END $$;
 COMMENT ON FUNCTION queen.log_complete_v1(uuid[], text[], text[], bigint[], boolean, uuid) IS

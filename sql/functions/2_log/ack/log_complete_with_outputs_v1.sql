@@ -20,22 +20,22 @@ AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_outputs queen._accepted_output[];
-    v_applied integer[] := '{}'::integer[];
-    r queen.completion_row;
+    v_applied_items integer[] := '{}'::integer[];
+    r_completion queen.completion_row;
 BEGIN
     PERFORM queen._check_positions(p_partition_ids, p_consumer_groups, p_lease_ids, p_offsets);
     v_outputs := queen._accept_outputs(v_tenant, p_outputs);
-    FOR r IN
+    FOR r_completion IN
         SELECT * FROM queen.log_complete_v1(p_partition_ids, p_consumer_groups, p_lease_ids, p_offsets, p_skip_locked,
             p_tenant_id)
     LOOP
         -- An accepted output has a noop if its handler's own ack has committed meanwhile.
-        IF r.error IS NULL THEN
-            v_applied := array_append(v_applied, r.item);
+        IF r_completion.error IS NULL THEN
+            v_applied_items := array_append(v_applied_items, r_completion.item);
         END IF;
-        RETURN NEXT r;
+        RETURN NEXT r_completion;
     END LOOP;
-    PERFORM queen._store_outputs(v_tenant, v_outputs, v_applied);
+    PERFORM queen._store_outputs(v_tenant, v_outputs, v_applied_items);
 END $$;
 COMMENT ON FUNCTION queen.log_complete_with_outputs_v1(jsonb, uuid[], text[], text[], bigint[], boolean, uuid) IS
 'Does the same as log_complete_v1, and stores the outputs of the completed messages in the same transaction.';

@@ -30,36 +30,37 @@ CREATE OR REPLACE FUNCTION queen._resolve_open_items(r_ack queen._ack_request) R
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_spans int8multirange := (
-        SELECT range_agg(int8range(s.first_offset, s.last_offset, '[]'))
-        FROM queen._lease_spans(r_ack.lease_id, r_ack.partition_id) s);
-    v_wanted bigint[];
-    v_hashes bigint[];
-    v_unused bigint[];
-    v_at bigint[];
+        SELECT range_agg(int8range(span.first_offset, span.last_offset, '[]'))
+        FROM queen._lease_spans(r_ack.lease_id, r_ack.partition_id) span);
     v_found bigint[];
-    v_k integer;
+    v_position integer;
+    v_item_hashes bigint[];
+    -- These have an element for each message of the lease. A hash that an item has matched becomes NULL in v_unused_hashes.
+    v_lease_hashes bigint[];
+    v_unused_hashes bigint[];
+    v_lease_offsets bigint[];
 BEGIN
     FOR i IN 1..cardinality(r_ack.statuses) LOOP
         IF r_ack.offsets[i] >= 0 THEN
             v_found[i] := CASE WHEN r_ack.offsets[i] <@ v_spans THEN r_ack.offsets[i] END;
             CONTINUE;
-        ELSIF v_wanted IS NULL THEN
-            v_wanted := queen._id_hashes(r_ack.partition_id, r_ack.transaction_ids);
-            SELECT array_agg(n.hash), array_agg(n.at) INTO v_hashes, v_at
+        ELSIF v_item_hashes IS NULL THEN -- the first item that has only an id
+            v_item_hashes := queen._id_hashes(r_ack.partition_id, r_ack.transaction_ids);
+            SELECT array_agg(ordered.hash), array_agg(ordered.at) INTO v_lease_hashes, v_lease_offsets
             FROM (
-                SELECT o.hash, o.at
-                FROM unnest(v_spans) s
-                CROSS JOIN LATERAL queen._span_occurrences(r_ack.partition_id, lower(s) - 1, upper(s) - 1) o
-                ORDER BY o.at NOT IN (
+                SELECT occurrence.hash, occurrence.at
+                FROM unnest(v_spans) span
+                CROSS JOIN LATERAL queen._span_occurrences(r_ack.partition_id, lower(span) - 1, upper(span) - 1) occurrence
+                ORDER BY occurrence.at NOT IN (
                     SELECT m."offset" FROM queen._leased_messages(r_ack.lease_id, r_ack.partition_id,
-                        r_ack.consumer_group) m), o.at
-            ) n;
-            v_unused := v_hashes;
+                        r_ack.consumer_group) m), occurrence.at
+            ) ordered;
+            v_unused_hashes := v_lease_hashes;
         END IF;
-        v_k := coalesce(array_position(v_unused, v_wanted[i]), array_position(v_hashes, v_wanted[i]));
-        v_found[i] := v_at[v_k];
-        IF v_k IS NOT NULL THEN
-            v_unused[v_k] := NULL;
+        v_position := coalesce(array_position(v_unused_hashes, v_item_hashes[i]), array_position(v_lease_hashes, v_item_hashes[i]));
+        v_found[i] := v_lease_offsets[v_position];
+        IF v_position IS NOT NULL THEN
+            v_unused_hashes[v_position] := NULL;
         END IF;
     END LOOP;
     RETURN v_found;

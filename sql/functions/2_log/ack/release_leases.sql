@@ -11,21 +11,22 @@ DECLARE
     v_error text;
     v_count integer := coalesce(cardinality(p_partition_ids), 0);
     r_ack queen._ack_request;
-    v_done integer[];
+    v_released integer[];
 BEGIN
     r_ack.statuses := array_fill('retry'::text, ARRAY[v_count]);
     r_ack.offsets := p_offsets;
-    v_done := ARRAY(SELECT r.grp FROM queen._release_single_leases(p_tenant_id => NULL, p_partition_ids => p_partition_ids,
-        p_groups => p_groups, p_lease_ids => p_lease_ids,
-        p_ends => ARRAY(SELECT generate_series(1, v_count)), r_ack => r_ack) r); -- this locks all cursors
+    v_released := ARRAY(
+        SELECT single.grp FROM queen._release_single_leases(p_tenant_id => NULL, p_partition_ids => p_partition_ids,
+            p_groups => p_groups, p_lease_ids => p_lease_ids, p_ends => ARRAY(SELECT generate_series(1, v_count)),
+            r_ack => r_ack) single); -- this locks all cursors
     FOR i IN 1..v_count LOOP
-        IF i = ANY (v_done) THEN
+        IF i = ANY (v_released) THEN
             v_rows := array_append(v_rows, queen._completion_result(i - 1, p_lease_released => true));
             CONTINUE;
         ELSIF queen._is_open_lease(p_lease_ids[i]) THEN
             v_rows := array_append(v_rows, queen._ack_open_lease(p_tenant_id => NULL, p_partition_id => p_partition_ids[i],
-                p_group => p_groups[i], p_lease_id => p_lease_ids[i],
-                p_offset => NULL, p_status => 'retry', p_skip_locked => false, p_item => i - 1));
+                p_group => p_groups[i], p_lease_id => p_lease_ids[i], p_offset => NULL, p_status => 'retry',
+                p_skip_locked => false, p_item => i - 1));
             CONTINUE;
         END IF;
         v_error := (queen._check_completion(p_tenant_id => NULL, p_partition_id => p_partition_ids[i], p_group => p_groups[i],

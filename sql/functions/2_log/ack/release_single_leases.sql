@@ -19,47 +19,53 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_statuses text[] := queen._lower_all(r_ack.statuses);
     v_releases queen._release[];
-    v_ids uuid[];
-    v_groups text[];
+    v_locked_ids uuid[];
+    v_locked_groups text[];
 BEGIN
     IF r_ack.skip_locked IS NOT TRUE THEN
-        PERFORM queen._lock_cursor(k.id, k.consumer_group)
+        PERFORM queen._lock_cursor(needed.id, needed.consumer_group)
         FROM (
-            SELECT DISTINCT p_partition_ids[g] AS id, p_groups[g] COLLATE "C" AS consumer_group FROM generate_series(1, cardinality(p_ends)) g
+            SELECT DISTINCT p_partition_ids[g] AS id, p_groups[g] COLLATE "C" AS consumer_group
+            FROM generate_series(1, cardinality(p_ends)) g
             WHERE NOT (queen._is_open_lease(p_lease_ids[g]) AND 'completed' = ALL (v_statuses[coalesce(p_ends[g - 1], 0) + 1 : p_ends[g]]))
             ORDER BY 1, 2
-        ) k
-        WHERE (SELECT o.tenant_id = coalesce(p_tenant_id, o.tenant_id) FROM queen._owner(k.id) o);
+        ) needed
+        WHERE (SELECT o.tenant_id = coalesce(p_tenant_id, o.tenant_id) FROM queen._owner(needed.id) o);
     END IF;
     -- Only the first group of a lease takes part, so that a later one cannot overtake it.
-    WITH items AS MATERIALIZED (
-        SELECT f.g, f.id, f.consumer_group, f.i, queen._lease_first(p_lease_ids[f.g]) AS at
+    WITH singles AS MATERIALIZED (
+        SELECT earliest.group_number, earliest.id, earliest.consumer_group, earliest.item,
+            queen._lease_first(p_lease_ids[earliest.group_number]) AS at
         FROM (
-            SELECT min(u.g)::integer AS g, u.id, u.consumer_group, min(u.i) AS i
-            FROM unnest(p_partition_ids, p_groups, p_lease_ids, p_ends) WITH ORDINALITY u (id, consumer_group, lease_id, i, g)
-            WHERE queen._is_single_lease(u.lease_id) AND queen._is_open_lease(u.lease_id)
-            GROUP BY u.id, u.consumer_group, u.lease_id
-        ) f
-        WHERE f.i - coalesce(p_ends[f.g - 1], 0) = 1 AND v_statuses[f.i] <> 'completed'
+            SELECT min(given.group_number)::integer AS group_number, given.id, given.consumer_group, min(given.last_item) AS item
+            FROM unnest(p_partition_ids, p_groups, p_lease_ids, p_ends)
+                WITH ORDINALITY given (id, consumer_group, lease_id, last_item, group_number)
+            WHERE queen._is_single_lease(given.lease_id) AND queen._is_open_lease(given.lease_id)
+            GROUP BY given.id, given.consumer_group, given.lease_id
+        ) earliest
+        WHERE earliest.item - coalesce(p_ends[earliest.group_number - 1], 0) = 1 -- the group has one item
+          AND v_statuses[earliest.item] <> 'completed'
     ), locked AS MATERIALIZED (
-        SELECT k.id, k.consumer_group
-        FROM (SELECT DISTINCT t.id, t.consumer_group FROM items t) k
-        CROSS JOIN LATERAL queen._owner(k.id) o
+        SELECT needed.id, needed.consumer_group
+        FROM (SELECT DISTINCT s.id, s.consumer_group FROM singles s) needed
+        CROSS JOIN LATERAL queen._owner(needed.id) o
         CROSS JOIN LATERAL (
             SELECT FROM queen.log_consumers c
-            WHERE c.partition_id = k.id AND c.consumer_group = k.consumer_group AND o.tenant_id = coalesce(p_tenant_id, o.tenant_id)
-            FOR UPDATE SKIP LOCKED) c
+            WHERE c.partition_id = needed.id AND c.consumer_group = needed.consumer_group
+              AND o.tenant_id = coalesce(p_tenant_id, o.tenant_id)
+            FOR UPDATE SKIP LOCKED) cursors
     )
-    SELECT array_agg(ROW(t.g, t.id, t.consumer_group, p_lease_ids[t.g], t.at, coalesce(r_ack.transaction_ids[t.i], ''), v_statuses[t.i],
-            r_ack.errors[t.i], nullif(r_ack.stacks[t.i], ''), r_ack.retry_after_ms[t.i], r_ack.default_retry_after_ms[t.i],
-            r_ack.retry_after_seconds[t.i])::queen._release),
-        ARRAY(SELECT k.id FROM locked k), ARRAY(SELECT k.consumer_group FROM locked k)
-    INTO v_releases, v_ids, v_groups
-    FROM items t
-    WHERE ((t.id, t.consumer_group) IN (SELECT k.id, k.consumer_group FROM locked k)) IS TRUE
-      AND CASE WHEN r_ack.offsets[t.i] >= 0 THEN r_ack.offsets[t.i] = t.at
-          ELSE (SELECT s.hash FROM queen._span_hashes(t.id, t.at, t.at) s LIMIT 1)
-              = hashtextextended(r_ack.transaction_ids[t.i] COLLATE "C", queen._id_seed(t.id)) END;
+    SELECT array_agg(ROW(s.group_number, s.id, s.consumer_group, p_lease_ids[s.group_number], s.at,
+            coalesce(r_ack.transaction_ids[s.item], ''), v_statuses[s.item], r_ack.errors[s.item], nullif(r_ack.stacks[s.item], ''),
+            r_ack.retry_after_ms[s.item], r_ack.default_retry_after_ms[s.item], r_ack.retry_after_seconds[s.item])::queen._release),
+        ARRAY(SELECT l.id FROM locked l), ARRAY(SELECT l.consumer_group FROM locked l)
+    INTO v_releases, v_locked_ids, v_locked_groups
+    FROM singles s
+    WHERE ((s.id, s.consumer_group) IN (SELECT l.id, l.consumer_group FROM locked l)) IS TRUE
+      -- The item must name the message of its lease, by offset or else by id.
+      AND CASE WHEN r_ack.offsets[s.item] >= 0 THEN r_ack.offsets[s.item] = s.at
+          ELSE (SELECT h.hash FROM queen._span_hashes(s.id, s.at, s.at) h LIMIT 1)
+              = hashtextextended(r_ack.transaction_ids[s.item] COLLATE "C", queen._id_seed(s.id)) END;
     RETURN QUERY SELECT * FROM queen._release_messages(v_releases);
-    PERFORM queen._touch_partition_groups(v_ids, v_groups);
+    PERFORM queen._touch_partition_groups(v_locked_ids, v_locked_groups);
 END $$;

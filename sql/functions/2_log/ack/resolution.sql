@@ -17,14 +17,14 @@ CREATE OR REPLACE FUNCTION queen._resolve_ids(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_hashes bigint[] := queen._id_hashes(p_partition_id, p_ids);
-    v_span bigint[];
+    v_batch_hashes bigint[];
     v_found bigint[];
-    v_below bigint[];
+    v_passed_hashes bigint[];
 BEGIN
     IF p_batch_end - p_committed = cardinality(p_ids) THEN
         -- The whole batch in delivery order needs only one comparison.
-        v_span := ARRAY(SELECT s.hash FROM queen._span_hashes(p_partition_id, p_committed + 1, p_batch_end) s);
-        IF v_span = v_hashes THEN
+        v_batch_hashes := ARRAY(SELECT s.hash FROM queen._span_hashes(p_partition_id, p_committed + 1, p_batch_end) s);
+        IF v_batch_hashes = v_hashes THEN
             at := ARRAY(SELECT p_committed + g FROM generate_series(1, cardinality(p_ids)) g);
             below := array_fill(false, ARRAY[cardinality(p_ids)]);
             RETURN;
@@ -33,15 +33,15 @@ BEGIN
 
     -- A full join and IN under IS TRUE are never planned as nested loops. More repetitions than occurrences match the
     -- last occurrence.
-    SELECT array_agg(m.at ORDER BY m.ord) FILTER (WHERE m.ord IS NOT NULL) INTO v_found
+    SELECT array_agg(matched.at ORDER BY matched.ord) FILTER (WHERE matched.ord IS NOT NULL) INTO v_found
     FROM (
-        SELECT w.ord, coalesce(o.at, max(o.at) OVER (PARTITION BY w.hash)) AS at
+        SELECT wanted.ord, coalesce(stored.at, max(stored.at) OVER (PARTITION BY wanted.hash)) AS at
         FROM (
-            SELECT u.ord, u.hash, row_number() OVER (PARTITION BY u.hash ORDER BY u.ord) AS k
+            SELECT u.ord, u.hash, row_number() OVER (PARTITION BY u.hash ORDER BY u.ord) AS repetition
             FROM unnest(v_hashes) WITH ORDINALITY u (hash, ord)
-        ) w
+        ) wanted
         FULL JOIN (
-            SELECT s.hash, s.at, row_number() OVER (PARTITION BY s.hash ORDER BY s.at) AS k
+            SELECT s.hash, s.at, row_number() OVER (PARTITION BY s.hash ORDER BY s.at) AS repetition
             FROM (
                 -- Prefer occurrences that compaction has kept.
                 SELECT x.hash, x.at, x.gone, bool_and(x.gone) OVER (PARTITION BY x.hash) AS all_gone
@@ -49,10 +49,10 @@ BEGIN
                 WHERE (x.hash IN (SELECT unnest(v_hashes))) IS TRUE
             ) s
             WHERE s.all_gone OR NOT s.gone
-        ) o ON o.hash = w.hash AND o.k = w.k
-    ) m;
+        ) stored ON stored.hash = wanted.hash AND stored.repetition = wanted.repetition
+    ) matched;
     IF array_position(v_found, NULL) IS NOT NULL THEN
-        SELECT array_agg(DISTINCT b.hash) INTO v_below
+        SELECT array_agg(DISTINCT b.hash) INTO v_passed_hashes
         FROM (
             -- The row that contains the cursor counts only up to the cursor.
             SELECT t.hashes[1 : least(t.end_offset, p_committed) - t.base_offset + 1] AS hashes FROM queen.log_txns t
@@ -65,7 +65,7 @@ BEGIN
     END IF;
     at := v_found;
     below := ARRAY(
-        SELECT u.at IS NULL AND u.hash IN (SELECT unnest(v_below))
+        SELECT u.at IS NULL AND u.hash IN (SELECT unnest(v_passed_hashes))
         FROM unnest(v_found, v_hashes) WITH ORDINALITY u (at, hash, ord)
         ORDER BY u.ord);
 END $$;

@@ -4,10 +4,11 @@ CREATE OR REPLACE FUNCTION queen._ack_result(
     p_error text DEFAULT NULL,
     p_lease_released boolean DEFAULT false,
     p_noop boolean DEFAULT false,
-    p_conflated bigint DEFAULT NULL
+    p_conflated bigint DEFAULT NULL,
+    p_dlq boolean DEFAULT false
 ) RETURNS queen.ack_row
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
-    SELECT ROW(p_item, p_error IS NULL, p_error, p_lease_released, false, p_noop, p_conflated)::queen.ack_row
+    SELECT ROW(p_item, p_error IS NULL, p_error, p_lease_released, p_dlq, p_noop, p_conflated)::queen.ack_row
 $$;
 
 CREATE OR REPLACE FUNCTION queen._completion_result(

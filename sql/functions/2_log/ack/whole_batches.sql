@@ -18,14 +18,14 @@ BEGIN
     RETURN ARRAY(
         SELECT (
             SELECT c.worker_id FROM queen.log_consumers c
-            WHERE c.partition_id = g.id AND c.consumer_group = g.consumer_group AND c.worker_id = g.lease_id COLLATE "C"
-              AND NOT c.lease_conflated AND c.batch_end - c.committed = g.last_item - g.first_item + 1
-              AND (v_all_completed OR 'completed' = ALL (queen._elements(p_statuses, g.first_item, g.last_item)))
-              AND queen._id_hashes(g.id, p_transaction_ids, g.first_item, g.last_item)
-                  = ARRAY(SELECT s.hash FROM queen._span_hashes(g.id, c.committed + 1, c.batch_end) s))
+            WHERE c.partition_id = acked.id AND c.consumer_group = acked.consumer_group AND c.worker_id = acked.lease_id COLLATE "C"
+              AND NOT c.lease_conflated AND c.batch_end - c.committed = acked.last_item - acked.first_item + 1
+              AND (v_all_completed OR 'completed' = ALL (queen._elements(p_statuses, acked.first_item, acked.last_item)))
+              AND queen._id_hashes(acked.id, p_transaction_ids, acked.first_item, acked.last_item)
+                  = ARRAY(SELECT s.hash FROM queen._span_hashes(acked.id, c.committed + 1, c.batch_end) s))
         FROM (
             SELECT p_partition_ids[i] AS id, p_groups[i] AS consumer_group, p_lease_ids[i] AS lease_id,
                    coalesce(p_ends[i - 1], 0) + 1 AS first_item, p_ends[i] AS last_item
             FROM (SELECT generate_series(1, cardinality(p_partition_ids)) AS i) n
-        ) g);
+        ) acked);
 END $$;

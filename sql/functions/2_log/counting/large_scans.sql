@@ -73,7 +73,8 @@ END $$;
 -- Returns the queues that had more than _max_scanned_partitions at their last count, whether finished or not.
 CREATE OR REPLACE FUNCTION queen._queues_beyond_scan() RETURNS uuid[]
 LANGUAGE sql STABLE AS $$
-    SELECT ARRAY(SELECT s.queue_id FROM queen.stats s WHERE s.stat_type = 'queue' AND s.child_count > (SELECT queen._max_scanned_partitions()))
+    SELECT ARRAY(SELECT s.queue_id FROM queen.stats s
+        WHERE s.stat_type = 'queue' AND s.child_count > (SELECT queen._max_scanned_partitions()))
 $$;
 
 /*

@@ -84,7 +84,8 @@ BEGIN
         FROM (
             SELECT k."offset" FROM queen.log_cancellations k
             WHERE k.partition_id = p_partition_id AND k."offset" BETWEEN p_from AND p_to
-              AND (k.consumer_group IN ('', p_group) OR k.expires_at <= p_now AND NOT (SELECT queen._ignores_expiry(p_partition_id, p_group)))
+              AND (k.consumer_group IN ('', p_group)
+                  OR k.expires_at <= p_now AND NOT (SELECT queen._ignores_expiry(p_partition_id, p_group)))
             UNION ALL
             SELECT d."offset" FROM queen.log_redrives d
             WHERE d.partition_id = p_partition_id AND d."offset" BETWEEN p_from AND p_to AND d.consumer_group <> p_group

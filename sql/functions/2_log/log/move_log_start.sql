@@ -26,12 +26,14 @@ BEGIN
     CROSS JOIN LATERAL (SELECT * FROM queen.partition_head x WHERE x.id = request.id AND x.log_start < request.new_start OFFSET 0) head
     LEFT JOIN LATERAL (
         SELECT s.base_offset, s.created_at FROM queen.log_segments s
-        WHERE request.new_start <= head.head_offset AND s.partition_id = head.id AND s.base_offset BETWEEN head.log_start AND request.new_start
+        WHERE request.new_start <= head.head_offset AND s.partition_id = head.id
+          AND s.base_offset BETWEEN head.log_start AND request.new_start
         ORDER BY s.base_offset DESC LIMIT 1
     ) first_kept ON true
     CROSS JOIN LATERAL (
         SELECT sum(s.end_offset - s.base_offset + 1 - s.frames) AS frames, sum(s.orig_bytes - s.bytes) AS bytes FROM queen.log_segments s
-        WHERE head.removed_frames > 0 AND s.partition_id = head.id AND s.base_offset >= head.log_start AND s.base_offset < first_kept.base_offset
+        WHERE head.removed_frames > 0 AND s.partition_id = head.id AND s.base_offset >= head.log_start
+          AND s.base_offset < first_kept.base_offset
     ) removed
     CROSS JOIN LATERAL (
         SELECT greatest(head.log_start, coalesce(first_kept.base_offset, head.head_offset + 1)) AS log_start,

@@ -17,7 +17,8 @@ BEGIN
         v_counted := (SELECT array_agg(g.consumer_group) FROM queen._counted_positions(p_partition_id, p_queue_id, p_group => NULL) g);
     END IF;
     IF v_counted IS NULL THEN
-        RETURN QUERY SELECT queen._message_word(s.state), s.offsets FROM queen._states(p_partition_id, p_group, p_from, p_to, statement_timestamp()) s;
+        RETURN QUERY SELECT queen._message_word(s.state), s.offsets
+        FROM queen._states(p_partition_id, p_group, p_from, p_to, statement_timestamp()) s;
         RETURN;
     END IF;
     SELECT coalesce(range_agg(s.offsets) FILTER (WHERE s.counts AND s.word IN ('pending', 'processing')), '{}') AS unfinished,

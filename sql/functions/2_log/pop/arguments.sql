@@ -1,5 +1,8 @@
 -- Builds a request from the arguments that every pop has. A NULL group means queue mode. Without p_workers, the
--- consumer is named after the session. Also resets the count of _count_lock.
+-- consumer is named after the session.
+--
+-- A pop also starts the count of _count_lock again. If its transaction has canceled messages, it applies those cancellations now
+-- instead of at the commit, because the tests of cancel_locks.sql find only the locks of other transactions.
 CREATE OR REPLACE FUNCTION queen._new_pop(
     p_tenant_id uuid,
     p_group text,
@@ -18,7 +21,7 @@ BEGIN
     IF current_setting('regent.counted_locks', true) <> '' THEN
         PERFORM set_config('regent.counted_locks', '', true);
         IF current_setting('regent.cancellations', true) <> '' THEN
-            SET CONSTRAINTS queen.log_cancellations_apply IMMEDIATE; -- a transaction cannot detect its own locks
+            SET CONSTRAINTS queen.log_cancellations_apply IMMEDIATE;
         END IF;
     END IF;
     r_pop.tenant_id := queen._tenant(p_tenant_id);

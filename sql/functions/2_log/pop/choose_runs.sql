@@ -15,18 +15,21 @@ CREATE OR REPLACE FUNCTION queen._choose_runs(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_runs queen._batch[] := '{}';
-    -- Turns are counted in leases, or under a shared lease in messages. v_size is the new messages in one.
-    v_size integer := CASE WHEN r_pop.separate_leases THEN least(coalesce(r_pop.unordered_batch, 1), 4095) ELSE 1 END;
-    v_turn integer := least(CASE WHEN r_pop.separate_leases THEN p_leases ELSE 4095 END, p_messages);
-    v_last bigint;
+    -- A turn is a lease, or under a shared lease a message. It has one due message, or up to v_per_turn new ones.
+    v_per_turn integer := CASE WHEN r_pop.separate_leases
+        THEN least(coalesce(r_pop.unordered_batch, 1), queen._max_lease_offsets()) ELSE 1 END;
+    v_turns integer := least(CASE WHEN r_pop.separate_leases THEN p_leases ELSE queen._max_lease_offsets() END, p_messages);
+    v_last_offset bigint;
 BEGIN
     IF r_batch.attempt_offset IS NOT NULL AND r_pop.unordered THEN
         PERFORM queen._leave_order(r_batch.partition_id, r_pop.consumer_group);
         r_batch := queen._reload_cursor(r_pop, r_batch);
     END IF;
+
+    -- Find as many new messages as could be delivered if none were due.
     r_batch.attempt_offset := NULL;
     r_batch.handling := NULL;
-    r_batch.messages := least(r_batch.head_offset - r_batch.committed, v_turn * v_size, p_messages);
+    r_batch.messages := least(r_batch.head_offset - r_batch.committed, v_turns * v_per_turn, p_messages);
     r_batch.last_offset := r_batch.committed + r_batch.messages;
     IF NOT r_pop.unordered THEN
         r_batch.messages := 0; -- the order applies again, so new messages wait for the open ones
@@ -36,33 +39,35 @@ BEGIN
         -- The scan may have returned the partition only for its open messages.
         IF queen._is_due(r_pop.window_seconds, r_pop.delay_seconds, r_batch.partition_id, r_batch.log_start,
             r_batch.committed) THEN
-            r_batch := queen._prepare_batch(r_pop, r_batch, least(v_turn * v_size, p_messages));
+            r_batch := queen._prepare_batch(r_pop, r_batch, least(v_turns * v_per_turn, p_messages));
         END IF;
     END IF;
     r_batch.messages := coalesce(r_batch.messages, 0);
 
+    -- Take the due messages, and leave the remaining turns to the new ones.
     IF r_batch.next_due <= clock_timestamp() THEN
-        -- A turn of one goes to either kind at random.
-        v_runs := queen._due_batches(r_pop, r_batch, greatest((v_turn + (random() < 0.5)::integer) / 2,
-            v_turn - (r_batch.messages + v_size - 1) / v_size));
+        -- They get half of the turns, and any that the new ones do not need. An odd turn goes to either kind at random.
+        v_runs := queen._due_batches(r_pop, r_batch, greatest((v_turns + (random() < 0.5)::integer) / 2,
+            v_turns - (r_batch.messages + v_per_turn - 1) / v_per_turn));
         IF v_runs[1].isolated AND r_pop.separate_leases IS NOT TRUE THEN
             RETURN v_runs;
         END IF;
         r_batch := queen._reload_cursor(r_pop, r_batch);
-        v_turn := v_turn - cardinality(v_runs);
+        v_turns := v_turns - cardinality(v_runs);
         IF v_runs <> '{}' THEN
             r_batch.skipped := NULL; -- the first batch reports it
-            r_batch := (queen._trim_batches(r_pop, ARRAY[r_batch], least(v_turn * v_size,
+            r_batch := (queen._trim_batches(r_pop, ARRAY[r_batch], least(v_turns * v_per_turn,
                 p_messages - cardinality(v_runs)), p_leases => NULL))[1];
         END IF;
     END IF;
 
+    -- Add the new messages: as one batch if each is a turn, and otherwise as a batch for each lease.
     r_batch.kind := 'new';
-    IF v_size = 1 AND r_batch.messages > 0 THEN
-        IF r_batch.last_offset > r_batch.first_offset + 4094 THEN -- more offsets than the id of a lease can cover
+    IF v_per_turn = 1 AND r_batch.messages > 0 THEN
+        IF r_batch.last_offset >= r_batch.first_offset + queen._max_lease_offsets() THEN
             SELECT max(m.at), count(*) INTO r_batch.last_offset, r_batch.messages
             FROM queen._message_offsets(r_batch.partition_id, r_pop.consumer_group, r_batch.first_offset, r_batch.messages) m
-            WHERE m.at <= r_batch.first_offset + 4094;
+            WHERE m.at < r_batch.first_offset + queen._max_lease_offsets();
             IF r_batch.messages = 0 THEN
                 RETURN v_runs; -- retention has deleted them meanwhile
             END IF;
@@ -71,11 +76,11 @@ BEGIN
         RETURN array_append(v_runs, r_batch);
     END IF;
     -- Where offsets are missing, these batches have fewer messages than they say, which only makes the pop smaller.
-    v_last := r_batch.last_offset;
+    v_last_offset := r_batch.last_offset;
     p_messages := r_batch.messages;
-    WHILE p_messages > 0 AND r_batch.first_offset <= v_last LOOP
-        r_batch.messages := least(p_messages, v_size);
-        r_batch.last_offset := least(r_batch.first_offset + r_batch.messages - 1, v_last);
+    WHILE p_messages > 0 AND r_batch.first_offset <= v_last_offset LOOP
+        r_batch.messages := least(p_messages, v_per_turn);
+        r_batch.last_offset := least(r_batch.first_offset + r_batch.messages - 1, v_last_offset);
         v_runs := array_append(v_runs, r_batch);
         p_messages := p_messages - r_batch.messages;
         r_batch.committed := r_batch.last_offset;

@@ -16,28 +16,28 @@ CREATE OR REPLACE FUNCTION queen._claim_one(r_pop queen._pop_request, p_id uuid,
 RETURNS queen._batch
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r queen._batch;
+    r_batch queen._batch;
 BEGIN
-    SELECT p_id, p.name, p.log_start, p.head_offset, c.ctid, c.committed, c.committed + 1,
-           CASE WHEN c.committed IS NOT NULL THEN least(p.head_offset, c.committed + r_pop.batch) END
-    INTO r.partition_id, r.partition, r.log_start, r.head_offset, r.cursor_tid, r.committed, r.first_offset,
-        r.last_offset
+    SELECT p_id, part.name, part.log_start, part.head_offset, locked.ctid, locked.committed, locked.committed + 1,
+           CASE WHEN locked.committed IS NOT NULL THEN least(part.head_offset, locked.committed + r_pop.batch) END
+    INTO r_batch.partition_id, r_batch.partition, r_batch.log_start, r_batch.head_offset, r_batch.cursor_tid, r_batch.committed,
+        r_batch.first_offset, r_batch.last_offset
     FROM (
-        SELECT x.name, x.log_start, x.restricted_to, x.last_gap, CASE WHEN x.settled THEN x.last_offset ELSE coalesce((
+        SELECT p.name, p.log_start, p.restricted_to, p.last_gap, CASE WHEN p.settled THEN p.last_offset ELSE coalesce((
             SELECT s.end_offset FROM queen.log_segments s
-            WHERE s.partition_id = p_id AND s.base_offset >= greatest(x.last_offset + 1, x.log_start)
-            ORDER BY s.base_offset DESC LIMIT 1), x.last_offset) END AS head_offset
-        FROM queen.log_partitions x
+            WHERE s.partition_id = p_id AND s.base_offset >= greatest(p.last_offset + 1, p.log_start)
+            ORDER BY s.base_offset DESC LIMIT 1), p.last_offset) END AS head_offset
+        FROM queen.log_partitions p
         -- IS TRUE rules out the indexes on queue_id.
-        WHERE x.id = p_id AND (x.queue_id = r_pop.queue_id) IS TRUE AND (x.removed_frames = 0 OR x.last_gap IS NOT NULL)
+        WHERE p.id = p_id AND (p.queue_id = r_pop.queue_id) IS TRUE AND (p.removed_frames = 0 OR p.last_gap IS NOT NULL)
         OFFSET 0
-    ) p
+    ) part
     LEFT JOIN LATERAL (
-        SELECT x.ctid, x.committed FROM queen.log_consumers x
-        WHERE x.partition_id = p_id AND x.consumer_group = r_pop.consumer_group AND queen._is_clean(x, 'infinity')
-          AND x.committed >= greatest(p.log_start - 1, p.restricted_to, p.last_gap) AND x.committed < p.head_offset
-          AND (x.claimed_at BETWEEN p_listed_at AND clock_timestamp()) IS NOT TRUE
+        SELECT c.ctid, c.committed FROM queen.log_consumers c
+        WHERE c.partition_id = p_id AND c.consumer_group = r_pop.consumer_group AND queen._is_clean(c, 'infinity')
+          AND c.committed >= greatest(part.log_start - 1, part.restricted_to, part.last_gap) AND c.committed < part.head_offset
+          AND (c.claimed_at BETWEEN p_listed_at AND clock_timestamp()) IS NOT TRUE
         FOR UPDATE SKIP LOCKED
-    ) c ON true;
-    RETURN r;
+    ) locked ON true;
+    RETURN r_batch;
 END $$;

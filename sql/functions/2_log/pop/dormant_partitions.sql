@@ -31,10 +31,11 @@ $$;
 
 -- Returns the position of the cursor that a registration has left out, or NULL if it has not left out this partition. The
 -- function is inlined, and reads nothing for a subscription without passed_before.
-CREATE OR REPLACE FUNCTION queen._omitted_position(r queen.consumer_groups_metadata, p_partition_id uuid) RETURNS bigint
+CREATE OR REPLACE FUNCTION queen._omitted_position(r_subscription queen.consumer_groups_metadata, p_partition_id uuid) RETURNS bigint
 LANGUAGE sql STABLE AS $$
-    SELECT queen._passed_position(p_partition_id, r.passed_before, coalesce(r.replay_from, r.passed_before),
-        CASE WHEN r.replay_from IS NULL THEN r.passed_before ELSE r.created_at END)
+    SELECT queen._passed_position(p_partition_id, r_subscription.passed_before,
+        coalesce(r_subscription.replay_from, r_subscription.passed_before),
+        CASE WHEN r_subscription.replay_from IS NULL THEN r_subscription.passed_before ELSE r_subscription.created_at END)
 $$;
 
 /*

@@ -13,12 +13,12 @@ DECLARE
     r_message queen.log_open_messages;
     r_cursor queen.log_consumers;
     v_now timestamptz := clock_timestamp();
-    v_due refcursor;
+    v_scan refcursor;
     v_runs queen._batch[] := '{}';
     v_deleted bigint := 0;
     v_skipped bigint := r_batch.skipped;
 BEGIN
-    OPEN v_due NO SCROLL FOR
+    OPEN v_scan NO SCROLL FOR
     SELECT * FROM queen.log_open_messages m
     WHERE m.partition_id = r_batch.partition_id AND m.consumer_group = r_pop.consumer_group AND m.attempts >= 0
       AND m.due_at BETWEEN r_batch.next_due AND v_now
@@ -29,9 +29,10 @@ BEGIN
     r_batch.skipped := NULL;
     r_batch.leases := CASE WHEN r_pop.separate_leases THEN 1 ELSE 0 END;
     WHILE cardinality(v_runs) < p_limit LOOP
-        FETCH v_due INTO r_message;
+        FETCH v_scan INTO r_message;
         EXIT WHEN NOT FOUND;
         r_cursor := queen._as_cursor(r_message);
+        -- Pass over a message that must not be delivered, and end it if possible.
         IF r_message."offset" < r_batch.log_start THEN
             v_deleted := v_deleted + 1;
             PERFORM queen._forget_open_message(r_batch.partition_id, r_pop.consumer_group, r_message."offset");
@@ -41,8 +42,9 @@ BEGIN
         ELSIF queen._is_canceled(r_batch.partition_id, r_pop.consumer_group, r_message."offset") THEN
             PERFORM queen._drop_open_message(r_message);
             CONTINUE;
-        ELSIF r_message.attempts = 0 THEN
-            IF queen._first_expired(r_batch.partition_id, r_pop.consumer_group, r_message."offset", r_message."offset", 'empty') >= 0 THEN
+        ELSIF r_message.attempts = 0 THEN -- a job that has not started may have expired
+            IF queen._first_expired(r_batch.partition_id, r_pop.consumer_group, r_message."offset", r_message."offset",
+                p_started => 'empty') IS NOT NULL THEN
                 CONTINUE WHEN CASE WHEN r_message.leased_at IS NOT NULL
                     THEN queen._defer_expired(r_batch.partition_id, r_pop.consumer_group, r_message."offset") = 'undecided' END;
                 PERFORM queen._drop_open_message(r_message);
@@ -55,7 +57,8 @@ BEGIN
             CONTINUE WHEN queen._await_consumer(r_pop, r_cursor);
             r_cursor := queen._expire_open_lease(r_cursor, r_pop.queue_id);
         END IF;
-        CONTINUE WHEN r_cursor.committed = r_message."offset";
+        CONTINUE WHEN r_cursor.committed = r_message."offset"; -- its expired lease was its last
+
         r_batch.isolated := r_cursor.expired_count > 0 AND r_pop.max_deliveries > 0 AND r_pop.auto_ack IS NOT TRUE;
         EXIT WHEN r_batch.isolated AND r_pop.separate_leases IS NOT TRUE AND v_runs <> '{}';
         r_batch.committed := r_cursor.committed;
@@ -67,7 +70,8 @@ BEGIN
         v_runs := array_append(v_runs, r_batch);
         EXIT WHEN r_batch.isolated AND r_pop.separate_leases IS NOT TRUE;
     END LOOP;
-    CLOSE v_due;
+    CLOSE v_scan;
+
     IF v_deleted > 0 OR v_runs = '{}' THEN
         v_skipped := nullif(coalesce(v_skipped, 0) + v_deleted, 0);
         PERFORM queen._update_next_due(r_batch.partition_id, r_pop.consumer_group, r_batch.next_due, v_deleted);

@@ -8,52 +8,57 @@
 CREATE OR REPLACE FUNCTION queen._first_ready(r_pop queen._pop_request, r_round queen._round) RETURNS queen._batch
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r queen._batch;
+    r_batch queen._batch;
     v_now timestamptz := clock_timestamp();
 BEGIN
+    -- As _scan_list: the pending partitions below the watermark.
     IF r_round.still_pending <> '{}' THEN
-        SELECT u.id, s.name, s.log_start, s.head_offset, s.committed, s.locker, u.visited, c.ctid
-        INTO r.partition_id, r.partition, r.log_start, r.head_offset, r.committed, r.previous_locker, r.visited,
-            r.cursor_tid
+        SELECT listed.id, candidate.name, candidate.log_start, candidate.head_offset, candidate.committed, candidate.locker,
+            listed.visited, locked.ctid
+        INTO r_batch.partition_id, r_batch.partition, r_batch.log_start, r_batch.head_offset, r_batch.committed,
+            r_batch.previous_locker, r_batch.visited, r_batch.cursor_tid
         FROM (SELECT unnest(r_round.still_pending) AS id,
-                     generate_series(1, cardinality(r_round.still_pending)) AS visited) u
+                     generate_series(1, cardinality(r_round.still_pending)) AS visited) listed
         CROSS JOIN LATERAL (
-            SELECT o.name, o.log_start, o.head_offset, o.committed, o.locker
-            FROM queen._partition_states(r_pop.consumer_group) o
-            WHERE o.id = u.id AND (o.queue_id <> r_pop.queue_id
-                OR o.head_offset <= o.committed AND (o.next_due <= v_now) IS NOT TRUE
-                OR o.blocked_until > v_now OR o.claimed_at BETWEEN r_round.started_at AND v_now) IS NOT TRUE
+            SELECT state.name, state.log_start, state.head_offset, state.committed, state.locker
+            FROM queen._partition_states(r_pop.consumer_group) state
+            WHERE state.id = listed.id AND (state.queue_id <> r_pop.queue_id
+                OR state.head_offset <= state.committed AND (state.next_due <= v_now) IS NOT TRUE
+                OR state.blocked_until > v_now OR state.claimed_at BETWEEN r_round.started_at AND v_now) IS NOT TRUE
             OFFSET 0
-        ) s
+        ) candidate
         LEFT JOIN LATERAL (
-            SELECT x.ctid FROM queen.log_consumers x
-            WHERE x.partition_id = u.id AND x.consumer_group = r_pop.consumer_group FOR UPDATE SKIP LOCKED
-        ) c ON true
-        WHERE c.ctid IS NOT NULL OR s.committed IS NULL LIMIT 1;
+            SELECT c.ctid FROM queen.log_consumers c
+            WHERE c.partition_id = listed.id AND c.consumer_group = r_pop.consumer_group FOR UPDATE SKIP LOCKED
+        ) locked ON true
+        WHERE locked.ctid IS NOT NULL OR candidate.committed IS NULL LIMIT 1;
     END IF;
-    IF r.partition_id IS NULL THEN
-        SELECT s.id, s.name, s.log_start, s.head_offset, s.committed, s.locker, s.visited, c.ctid, s.last_write_at,
-               s.last_stamp
-        INTO r.partition_id, r.partition, r.log_start, r.head_offset, r.committed, r.previous_locker, r.visited,
-            r.cursor_tid, r.last_write_at, r.last_stamp
+    -- As _scan_queue: those that have been written since.
+    IF r_batch.partition_id IS NULL THEN
+        SELECT candidate.id, candidate.name, candidate.log_start, candidate.head_offset, candidate.committed, candidate.locker,
+            candidate.visited, locked.ctid, candidate.last_write_at, candidate.last_stamp
+        INTO r_batch.partition_id, r_batch.partition, r_batch.log_start, r_batch.head_offset, r_batch.committed,
+            r_batch.previous_locker, r_batch.visited, r_batch.cursor_tid, r_batch.last_write_at, r_batch.last_stamp
         FROM (
-            SELECT o.id, o.name, o.log_start, o.head_offset, o.committed, o.locker, o.last_write_at, o.last_stamp,
-                   o.next_due, o.blocked_until > v_now OR o.claimed_at BETWEEN r_round.started_at AND v_now AS passed,
-                   row_number() OVER (ORDER BY o.last_write_at, o.last_stamp ROWS CURRENT ROW) AS visited
-            FROM queen._partition_states(r_pop.consumer_group) o
-            WHERE o.queue_id = r_pop.queue_id AND (o.last_write_at, o.last_stamp) >= (r_round.write_at, r_round.stamp)
-        ) s
+            SELECT state.id, state.name, state.log_start, state.head_offset, state.committed, state.locker,
+                   state.last_write_at, state.last_stamp, state.next_due,
+                   state.blocked_until > v_now OR state.claimed_at BETWEEN r_round.started_at AND v_now AS passed,
+                   row_number() OVER (ORDER BY state.last_write_at, state.last_stamp ROWS CURRENT ROW) AS visited
+            FROM queen._partition_states(r_pop.consumer_group) state
+            WHERE state.queue_id = r_pop.queue_id AND (state.last_write_at, state.last_stamp) >= (r_round.write_at, r_round.stamp)
+        ) candidate
         LEFT JOIN LATERAL (
-            SELECT x.ctid FROM queen.log_consumers x
-            WHERE x.partition_id = s.id AND x.consumer_group BETWEEN r_pop.consumer_group AND r_pop.consumer_group
-            ORDER BY x.consumer_group DESC FOR UPDATE SKIP LOCKED -- backward, as in _partition_states
-        ) c ON true
-        WHERE (s.head_offset > coalesce(s.committed, s.log_start - 1) OR s.next_due <= v_now) AND s.passed IS NOT TRUE
-          AND CASE WHEN s.last_write_at >= queen._watermark_bound(r_round.started_at) AND r_round.started_at <= v_now
-              THEN queen._first_unread_at(s.id, s.log_start, s.committed) <@ tstzrange(r_round.started_at, v_now)
+            SELECT c.ctid FROM queen.log_consumers c
+            WHERE c.partition_id = candidate.id AND c.consumer_group BETWEEN r_pop.consumer_group AND r_pop.consumer_group
+            ORDER BY c.consumer_group DESC FOR UPDATE SKIP LOCKED -- backward, as in _partition_states
+        ) locked ON true
+        WHERE (candidate.head_offset > coalesce(candidate.committed, candidate.log_start - 1) OR candidate.next_due <= v_now)
+          AND candidate.passed IS NOT TRUE
+          AND CASE WHEN candidate.last_write_at >= queen._watermark_bound(r_round.started_at) AND r_round.started_at <= v_now
+              THEN queen._first_unread_at(candidate.id, candidate.log_start, candidate.committed) <@ tstzrange(r_round.started_at, v_now)
               END IS NOT TRUE
-          AND (c.ctid IS NOT NULL OR s.committed IS NULL) LIMIT 1;
+          AND (locked.ctid IS NOT NULL OR candidate.committed IS NULL) LIMIT 1;
     END IF;
-    r.round_started_at := r_round.started_at;
-    RETURN r;
+    r_batch.round_started_at := r_round.started_at;
+    RETURN r_batch;
 END $$;

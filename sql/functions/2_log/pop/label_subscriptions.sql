@@ -12,11 +12,11 @@
 CREATE OR REPLACE FUNCTION queen._register_label_groups(r_queue queen.queues, p_is_new boolean) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r queen.label_subscriptions;
+    r_subscription queen.label_subscriptions;
     r_pop queen._pop_request;
 BEGIN
     -- If a group has several matching subscriptions, the oldest decides.
-    FOR r IN
+    FOR r_subscription IN
         SELECT * FROM queen.label_subscriptions l
         WHERE l.tenant_id = r_queue.tenant_id AND l.namespace IN ('', r_queue.namespace)
           AND l.task IN ('', r_queue.task)
@@ -26,28 +26,29 @@ BEGIN
         IF p_is_new THEN
             INSERT INTO queen.consumer_groups_metadata (tenant_id, consumer_group, queue_id, subscription_mode,
                 subscription_timestamp, conflation)
-            VALUES (r.tenant_id, r.consumer_group, r_queue.id, r.subscription_mode, r.subscription_timestamp,
-                r.conflation)
+            VALUES (r_subscription.tenant_id, r_subscription.consumer_group, r_queue.id, r_subscription.subscription_mode,
+                r_subscription.subscription_timestamp, r_subscription.conflation)
             ON CONFLICT DO NOTHING;
-        ELSIF (queen._stored_subscription(r_queue.id, r.consumer_group)).kafka_only IS NOT FALSE
+        ELSIF (queen._stored_subscription(r_queue.id, r_subscription.consumer_group)).kafka_only IS NOT FALSE
             -- A reset waits for the queue row while it holds the group's locks, and the next pop can register instead.
-            AND NOT queen._has_reset(r_queue.id, r.consumer_group) THEN
-            r_pop := queen._new_pop(r.tenant_id, r.consumer_group, p_subscription_mode => r.subscription_mode,
-                p_subscription_from => CASE r.subscription_mode
-                    WHEN 'timestamp' THEN queen._utc(r.subscription_timestamp) END);
+            AND NOT queen._has_reset(r_queue.id, r_subscription.consumer_group) THEN
+            r_pop := queen._new_pop(r_subscription.tenant_id, r_subscription.consumer_group,
+                p_subscription_mode => r_subscription.subscription_mode,
+                p_subscription_from => CASE r_subscription.subscription_mode
+                    WHEN 'timestamp' THEN queen._utc(r_subscription.subscription_timestamp) END);
             r_pop.queue_id := r_queue.id;
             BEGIN
-                PERFORM queen._register_group(r_pop, r.conflation);
+                PERFORM queen._register_group(r_pop, r_subscription.conflation);
             EXCEPTION WHEN lock_not_available THEN
-                IF NOT queen._has_reset(r_queue.id, r.consumer_group) THEN -- one may have begun during the wait
+                IF NOT queen._has_reset(r_queue.id, r_subscription.consumer_group) THEN -- one may have begun during the wait
                     RAISE;
                 END IF;
             END;
         END IF;
         -- Without any recorded activity, the group could never become idle.
-        PERFORM queen._touch_group(r_queue.id, r.consumer_group)
+        PERFORM queen._touch_group(r_queue.id, r_subscription.consumer_group)
         WHERE NOT EXISTS (
-            SELECT FROM queen.group_activity a WHERE a.queue_id = r_queue.id AND a.consumer_group = r.consumer_group);
+            SELECT FROM queen.group_activity a WHERE a.queue_id = r_queue.id AND a.consumer_group = r_subscription.consumer_group);
     END LOOP;
 END $$;
 

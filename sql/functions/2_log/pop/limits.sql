@@ -48,11 +48,11 @@ DECLARE
     r_slice queen.slice_row;
     v_slices queen.slice_row[];
     v_slots integer[];
-    v_paid bigint;
+    v_paid bigint; -- the tokens that it has taken
     v_messages bigint := 0;
 BEGIN
     IF p_batches IS NULL OR coalesce(r_controls.max_concurrency, r_controls.rate_messages) IS NULL
-       AND (r_pop.partition_controls).queue_id IS NULL THEN
+       AND NOT queen._has_partition_limits(r_pop) THEN
         RETURN queen._deliver(r_pop, p_batches);
     ELSIF r_controls.rate_messages IS NOT NULL THEN
         IF NOT queen._lock_bucket(r_pop.queue_id, r_pop.consumer_group) THEN
@@ -72,6 +72,7 @@ BEGIN
     ELSIF (r_pop.partition_controls).rate_messages IS NOT NULL THEN
         r_pop.token_position := -1; -- makes acks return tokens
     END IF;
+
     v_slices := queen._deliver(r_pop, p_batches);
     FOREACH r_slice IN ARRAY coalesce(v_slices, '{}') LOOP
         v_messages := v_messages + cardinality(r_slice.payloads);
@@ -83,7 +84,7 @@ BEGIN
         PERFORM queen._fill_slots(r_controls, v_slots, l.partition_ids, l.lease_ids)
         FROM queen._slice_leases(v_slices) l;
     END IF;
-    IF v_messages > 0 AND (r_pop.partition_controls).queue_id IS NOT NULL THEN
+    IF v_messages > 0 AND queen._has_partition_limits(r_pop) THEN
         PERFORM queen._charge_partitions(r_pop.partition_controls, v_slices);
     END IF;
     RETURN v_slices;
@@ -97,16 +98,16 @@ DECLARE
     v_now timestamptz := clock_timestamp();
 BEGIN
     UPDATE queen.log_consumers c
-    SET rate_tokens = queen._partition_tokens(r_controls, c, v_now) - d.messages,
+    SET rate_tokens = queen._partition_tokens(r_controls, c, v_now) - delivered.messages,
         rate_counted_at = CASE WHEN r_controls.rate_messages IS NOT NULL THEN v_now END,
         counted_leases = CASE WHEN r_controls.concurrency IS NOT NULL
-            THEN nullif(queen._live_leases(c) || d.leases, '{}') END
+            THEN nullif(queen._live_leases(c) || delivered.leases, '{}') END
     FROM (
         SELECT m.partition_id, count(*) AS messages,
                array_agg(DISTINCT m.lease_id) FILTER (WHERE m.is_open AND m.lease_id <> '') AS leases
         FROM queen._slice_messages(p_slices) m GROUP BY 1
-    ) d
+    ) delivered
     WHERE c.ctid = (
         SELECT x.ctid FROM queen.log_consumers x
-        WHERE x.partition_id = d.partition_id AND x.consumer_group = r_controls.consumer_group);
+        WHERE x.partition_id = delivered.partition_id AND x.consumer_group = r_controls.consumer_group);
 END $$;

@@ -5,8 +5,8 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_kind text;
 BEGIN
-    SELECT q.kind, q.id, CASE WHEN r_pop.lease_seconds > 0 THEN r_pop.lease_seconds WHEN q.lease_time > 0 THEN q.lease_time
-                      ELSE 60 END,
+    SELECT q.kind, q.id,
+           CASE WHEN r_pop.lease_seconds > 0 THEN r_pop.lease_seconds WHEN q.lease_time > 0 THEN q.lease_time ELSE 60 END,
            q.delayed_processing, q.window_buffer, q.min_pop_wait_time, q.max_deliveries, NOT q.ordered, q.records_completions,
            CASE WHEN q.records_completions THEN coalesce(q.retry_limit, 3) END, q.has_journals, q.has_emitted,
            q.has_controls OR queen._may_have_kafka_members(q.kafka_group_hashes, r_pop.consumer_group), (

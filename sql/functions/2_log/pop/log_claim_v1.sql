@@ -5,11 +5,12 @@
  * arrivals. They are moved first, and their partitions are tried last.
  *
  * p_lease_mode is shared (one lease and p_batch messages in total), separate (a lease and p_batch messages for each
- * partition), ahead (like separate; see _expire_lease) or none (like shared, with autoAck). With p_may_wait, a queue
+ * partition), ahead (like separate, for batches that may not start at once) or none (like shared, with autoAck). With p_may_wait, a queue
  * with minPopWaitTime delivers nothing, so that the server can wait for a fuller batch.
  *
  * p_workers has the consumer's name, or if the call serves several, a name for each lease in the order of the result.
- * For p_isolate_crashes, which makes the leases shared, see _expire_lease.
+ * p_isolate_crashes states that the consumer runs several handlers at once, so that an expired lease does not show which
+ * message has crashed it; see _expire_lease.
  *
  * With p_unordered_batch and separate leases, p_max_partitions counts leases, and an unordered partition can have
  * several, each with up to that many messages. If that is 1, see _message_lease. Without it such a partition gives one
@@ -46,7 +47,7 @@ SET search_path = queen, pg_catalog, pg_temp
 AS $$
 DECLARE
     r_pop queen._pop_request := queen._load_queue(queen._new_pop(p_tenant_id, p_consumer_group, p_batch,
-        p_max_partitions, p_lease_seconds, p_lease_mode = 'none', p_workers => p_workers), p_queue);
+        p_max_partitions, p_lease_seconds, p_auto_ack => p_lease_mode = 'none', p_workers => p_workers), p_queue);
     v_now timestamptz := clock_timestamp();
     v_listed_at timestamptz[];
     v_slices queen.slice_row[];
@@ -70,6 +71,7 @@ BEGIN
             SELECT queen._handler_deliveries(q) INTO r_pop.max_deliveries FROM queen.queues q WHERE q.id = r_pop.queue_id;
         END IF;
     END IF;
+
     FOR i IN 1..coalesce(cardinality(p_ready_seconds), 0) LOOP
         v_listed_at[i] := v_now - p_ready_seconds[i] * interval '1 second';
     END LOOP;
@@ -77,6 +79,7 @@ BEGIN
     r_pop.lease_ahead := p_lease_mode = 'ahead' AND p_isolate_crashes IS NOT TRUE;
     r_pop.lease_shared := p_isolate_crashes;
     r_pop.unordered_batch := CASE WHEN p_unordered_batch > 0 AND p_max_partitions > 0 THEN p_unordered_batch END;
+
     IF r_pop.queue_id = ANY (p_partition_ids) THEN
         v_slices := queen._pop_with_arrivals(r_pop, p_partition_ids, v_listed_at);
     ELSIF cardinality(p_partition_ids) > 0 THEN
@@ -87,13 +90,14 @@ BEGIN
         END IF;
         v_slices := queen._pop(r_pop, p_ids => NULL);
     END IF;
+
     FOREACH r_slice IN ARRAY coalesce(v_slices, '{}') LOOP
         IF r_pop.has_journals THEN
             r_slice.journaled := queen._journaled_offsets(r_slice);
         END IF;
         RETURN NEXT r_slice;
     END LOOP;
-    IF p_refuse_jobs AND FOUND THEN
+    IF p_refuse_jobs AND FOUND THEN -- the loop has returned a slice
         PERFORM queen._note_handler(r_pop.queue_id, r_pop.consumer_group);
     END IF;
 END $$;

@@ -21,7 +21,7 @@ AS $$
 DECLARE
     r_found record := queen._pop_labelled(
         queen._new_pop(p_tenant_id, p_consumer_group, p_batch, p_max_partitions, p_lease_seconds, p_auto_ack,
-            p_subscription_mode, p_subscription_from, nullif(ARRAY[p_worker], ARRAY[NULL])),
+            p_subscription_mode, p_subscription_from, p_workers => nullif(ARRAY[p_worker], ARRAY[NULL])),
         p_namespace, p_task, p_conflation, p_waited_ms);
 BEGIN
     RETURN QUERY

@@ -22,7 +22,7 @@ BEGIN
     END IF;
     r_subscription := queen._stored_subscription(r_queue.id, p_consumer_group);
     RETURN QUERY
-    SELECT r_queue.min_pop_wait_time, coalesce(sum(o.pending), 0)::bigint
+    SELECT r_queue.min_pop_wait_time, coalesce(sum(available.pending), 0)::bigint
     FROM (
         -- Once the order applies again, new messages wait for the open ones.
         SELECT CASE WHEN c.next_due IS NULL OR queen._is_unordered(h.id, c.consumer_group)
@@ -31,13 +31,13 @@ BEGIN
                 greatest(coalesce(c.committed, queen._omitted_position(r_subscription, h.id), -1), h.log_start - 1))
             ELSE 0 END
             + CASE WHEN c.next_due <= clock_timestamp() THEN (
-                SELECT count(*) FILTER (WHERE d."offset" >= h.log_start)
+                SELECT count(*) FILTER (WHERE due."offset" >= h.log_start)
                 FROM (
                     SELECT m."offset" FROM queen.log_open_messages m
                     WHERE m.partition_id = h.id AND m.consumer_group = c.consumer_group AND m.attempts >= 0
                       AND m.due_at BETWEEN c.next_due AND (SELECT clock_timestamp())
                     ORDER BY m.due_at LIMIT 10000
-                ) d) ELSE 0 END AS pending
+                ) due) ELSE 0 END AS pending
         FROM queen.partition_head h
         LEFT JOIN queen.log_consumers c
                ON c.partition_id = h.id AND c.consumer_group = coalesce(p_consumer_group, '__QUEUE_MODE__')
@@ -46,8 +46,8 @@ BEGIN
           AND queen._is_free(c.worker_id, c.lease_expires_at, c.retry_at, clock_timestamp())
         ORDER BY 1 DESC
         LIMIT CASE WHEN p_partition IS NULL AND p_max_partitions > 0 THEN p_max_partitions END
-    ) o
-    WHERE o.pending > 0;
+    ) available
+    WHERE available.pending > 0;
 END $$;
 COMMENT ON FUNCTION queen.log_pop_fill_v1(text, text, text, integer, uuid) IS
 'Returns the number of messages that a pop could lease now, and the queue''s minPopWaitTime in milliseconds.';

@@ -1,6 +1,6 @@
 /*
- * Leases the next messages of a queue: from one named partition, or from up to p_max_partitions that share p_batch. For
- * p_waited_ms, see _subscribe.
+ * Leases the next messages of a queue: from one named partition, or from up to p_max_partitions that share p_batch.
+ * p_waited_ms marks a repeated attempt of a waiting pop, for which the messages pushed since the wait began count as new.
  *
  * Locks:     the arrivals that it moves; on the group's first pop, its advisory locks and registration, with a wait of 50 ms for
  *            each; then the cursors and due messages that it delivers from, which it skips if they are locked.
@@ -30,7 +30,7 @@ AS $$
 DECLARE
     r_pop queen._pop_request := queen._subscribe(
         queen._new_pop(p_tenant_id, p_consumer_group, p_batch, p_max_partitions, p_lease_seconds, p_auto_ack,
-            p_subscription_mode, p_subscription_from, nullif(ARRAY[p_worker], ARRAY[NULL])),
+            p_subscription_mode, p_subscription_from, p_workers => nullif(ARRAY[p_worker], ARRAY[NULL])),
         p_queue, p_partition, p_conflation, p_waited_ms);
     v_slices queen.slice_row[] := queen._pop(r_pop, queen._partition_list(r_pop.queue_id, p_partition));
 BEGIN
@@ -40,7 +40,8 @@ BEGIN
         END LOOP;
     END IF;
     RETURN QUERY
-    SELECT coalesce(r_pop.conflates, p_conflation, false), (r_pop.conflates <> (p_conflation IS TRUE)) IS TRUE, s.*
+    SELECT coalesce(r_pop.conflates, p_conflation, false) AS conflation,
+           (r_pop.conflates <> (p_conflation IS TRUE)) IS TRUE AS conflation_conflict, s.*
     FROM (SELECT) one LEFT JOIN unnest(v_slices) s ON true;
 END $$;
 COMMENT ON FUNCTION queen.log_pop_v2(text, text, text, integer, integer, integer, boolean, text, text, uuid, boolean,

@@ -18,8 +18,8 @@ DECLARE
             p_subscription_from => p_subscription_from),
         p_queue, p_partition => NULL, p_conflation => p_conflation, p_waited_ms => p_waited_ms);
 BEGIN
-    IF r_pop.conflates IS NOT NULL THEN
-        PERFORM queen._touch_group(r_pop.queue_id, r_pop.consumer_group, 0);
+    IF queen._is_registered(r_pop) THEN
+        PERFORM queen._touch_group(r_pop.queue_id, r_pop.consumer_group, p_lease_seconds => 0);
         RETURN QUERY SELECT r_pop.queue_id, r_pop.conflates, r_pop.min_pop_wait_time,
             r_pop.has_controls AND (queen._has_controls(r_pop.queue_id, r_pop.consumer_group)
                 OR queen._kafka_hold_seconds(r_pop.queue_id, r_pop.consumer_group) IS NOT NULL);

@@ -31,19 +31,20 @@ CREATE OR REPLACE FUNCTION queen._messages(
     p_headers text[]
 ) RETURNS TABLE (id uuid, transaction_id text, at bigint, payload json, key text, headers jsonb)
 LANGUAGE sql IMMUTABLE AS $$
-    SELECT coalesce(p_message_ids[m.at - p_segment_base + 1], m.id::uuid), coalesce(m.transaction_id, m.id), m.at,
-           m.payload, m.key, m.headers::jsonb
+    SELECT coalesce(p_message_ids[message.at - p_segment_base + 1], message.id::uuid), coalesce(message.transaction_id, message.id),
+           message.at, message.payload, message.key, message.headers::jsonb
     FROM (
-        SELECT u.payload, u.transaction_id, u.key, u.headers, coalesce(u.kept, u.counted) AS at,
+        -- A compacted segment lists the offsets that it has kept. Those of any other are counted from the first.
+        SELECT frame.payload, frame.transaction_id, frame.key, frame.headers, coalesce(frame.kept, frame.counted) AS at,
                (SELECT left(p_id_base::text, 31))
-                   || lpad(to_hex(coalesce(u.kept, u.counted) - p_segment_base), 5, '0') AS id
+                   || lpad(to_hex(coalesce(frame.kept, frame.counted) - p_segment_base), 5, '0') AS id
         FROM (
             SELECT unnest(queen._as_json_array(p_payloads)) AS payload, unnest(p_transaction_ids) AS transaction_id,
                    unnest(p_keys) AS key, unnest(p_headers) AS headers, unnest(p_offsets) AS kept,
                    generate_series(p_first_offset, p_first_offset + cardinality(p_payloads) - 1) AS counted
-        ) u
+        ) frame
         OFFSET 0 -- computes each id once
-    ) m
+    ) message
 $$;
 
 -- Returns the messages of a pop, and sends a NOTICE about those that were deleted unread. The function is inlined.

@@ -1,31 +1,32 @@
 -- Returns the state of a partition for a group, or no row if the group has completed all its messages. The function is
--- inlined, and uses the clock reading p_now. The column item is 0.
+-- inlined, and uses the clock reading p_now. The column item is 0. pending_partition_row describes the others.
 CREATE OR REPLACE FUNCTION queen._pending_row(p_partition_id uuid, p_group text, p_now timestamptz)
 RETURNS SETOF queen.pending_partition_row
 LANGUAGE sql STABLE AS $$
-    SELECT 0, o.id, o.head_offset, s.leased, s.ready_in_seconds,
-           least(s.ready_in_seconds, CASE WHEN s.leased THEN (
+    SELECT 0, state.id, state.head_offset, wait.leased, wait.ready_in_seconds,
+           least(wait.ready_in_seconds, CASE WHEN wait.leased THEN (
                SELECT 0.2 FROM queen.log_consumers c
-               WHERE c.partition_id = o.id AND c.consumer_group = p_group
+               WHERE c.partition_id = state.id AND c.consumer_group = p_group
                  AND CASE WHEN c.counted_leases IS NULL OR c.worker_id IS NOT NULL
-                     THEN NOT queen._end_is_recorded(c.lease_acquired_at, o.locker, p_now)
-                     ELSE queen._has_unrecorded_lease(o.id, p_group, c.counted_leases, p_now) END) END),
-           (o.head_offset <= o.committed) IS TRUE
-    FROM (SELECT * FROM queen._partition_states(p_group) x WHERE x.id = p_partition_id OFFSET 0) o
+                     THEN NOT queen._end_is_recorded(c.lease_acquired_at, state.locker, p_now)
+                     ELSE queen._has_unrecorded_lease(state.id, p_group, c.counted_leases, p_now) END) END),
+           (state.head_offset <= state.committed) IS TRUE
+    FROM (SELECT * FROM queen._partition_states(p_group) x WHERE x.id = p_partition_id OFFSET 0) state
     CROSS JOIN LATERAL (
-        SELECT greatest(o.blocked_until, CASE WHEN o.head_offset <= o.committed THEN o.next_due
-            WHEN q.window_buffer > 0 OR q.delayed_processing > 0 THEN least(o.next_due, coalesce(
-                queen._due_at(q.window_buffer, q.delayed_processing, o.id, o.log_start, o.committed), p_now)) END) AS until,
+        SELECT greatest(state.blocked_until, CASE WHEN state.head_offset <= state.committed THEN state.next_due
+            WHEN q.window_buffer > 0 OR q.delayed_processing > 0 THEN least(state.next_due, coalesce(
+                queen._due_at(q.window_buffer, q.delayed_processing, state.id, state.log_start, state.committed), p_now)) END) AS until,
             q.deleted_at
-        FROM queen.queues q WHERE q.id = o.queue_id
+        FROM queen.queues q WHERE q.id = state.queue_id
         OFFSET 0
-    ) b
+    ) blocked
     CROSS JOIN LATERAL (
-        SELECT (o.leased AND o.blocked_until > p_now) IS TRUE AS leased,
-               date_part('epoch', CASE WHEN b.until > p_now THEN b.until
-                   ELSE least(coalesce(o.claimed_at, o.last_stamp), p_now) END - p_now) AS ready_in_seconds
-    ) s
-    WHERE queen._is_pending(o.id, p_group, o.log_start, o.head_offset, o.committed, o.next_due) AND b.deleted_at IS NULL
+        SELECT (state.leased AND state.blocked_until > p_now) IS TRUE AS leased,
+               date_part('epoch', CASE WHEN blocked.until > p_now THEN blocked.until
+                   ELSE least(coalesce(state.claimed_at, state.last_stamp), p_now) END - p_now) AS ready_in_seconds
+    ) wait
+    WHERE queen._is_pending(state.id, p_group, state.log_start, state.head_offset, state.committed, state.next_due)
+      AND blocked.deleted_at IS NULL
 $$;
 
 -- Returns _pending_row for the partitions that a new round of _search visits. The function is inlined.
@@ -36,7 +37,7 @@ CREATE OR REPLACE FUNCTION queen._pending_rows(
     p_now timestamptz
 ) RETURNS SETOF queen.pending_partition_row
 LANGUAGE sql STABLE AS $$
-    SELECT s.*
+    SELECT pending.*
     FROM (
         SELECT u.id FROM unnest(r_round.still_pending) u (id)
         UNION ALL
@@ -45,6 +46,6 @@ LANGUAGE sql STABLE AS $$
            AND (o.head_offset > coalesce(o.committed, o.log_start - 1) OR o.next_due IS NOT NULL)
            AND o.id NOT IN (SELECT unnest(r_round.still_pending)) -- hashed, unlike ANY
          ORDER BY o.last_write_at)
-    ) c
-    CROSS JOIN LATERAL queen._pending_row(c.id, p_group, p_now) s
+    ) visited
+    CROSS JOIN LATERAL queen._pending_row(visited.id, p_group, p_now) pending
 $$;

@@ -22,14 +22,14 @@ CREATE OR REPLACE FUNCTION queen._pop_labelled(
 )
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r_queue queen._pop_request;
+    r_queue_pop queen._pop_request; -- the request with the settings of one queue
     r_found record;
     v_namespace text := coalesce(p_namespace, '');
     v_task text := coalesce(p_task, '');
-    v_queues queen._pop_request[] := '{}';
+    v_queue_pops queen._pop_request[] := '{}';
     v_names text[];
     v_name text;
-    v_limit integer;
+    v_max_partitions integer;
 BEGIN
     PERFORM queen._check_pop(r_pop, p_conflation);
     IF v_namespace = '' AND v_task = '' THEN
@@ -37,7 +37,8 @@ BEGIN
     END IF;
     PERFORM queen._check_name(v_namespace, 'namespace'), queen._check_name(v_task, 'task');
     conflict := false;
-    -- Registration can wait briefly, so it follows id order.
+
+    -- Subscribe to each queue. Registration can wait briefly, so it follows id order.
     SELECT ARRAY(SELECT q.name FROM queen._labelled(r_pop.tenant_id, v_namespace, v_task) q
                  WHERE NOT queen._refuses_labelled(r_pop, q) ORDER BY q.id),
            min(l.subscribed_at)
@@ -53,41 +54,42 @@ BEGIN
         FROM queen._subscription(r_pop) s;
     END IF;
     FOREACH v_name IN ARRAY v_names LOOP
-        r_queue := queen._subscribe(r_pop, v_name, p_partition => NULL, p_conflation => p_conflation,
+        r_queue_pop := queen._subscribe(r_pop, v_name, p_partition => NULL, p_conflation => p_conflation,
             p_waited_ms => coalesce(p_waited_ms, 0));
-        CONTINUE WHEN r_queue.conflates IS NULL;
-        PERFORM queen._touch_group(r_queue.queue_id, r_pop.consumer_group,
-            CASE WHEN r_pop.auto_ack IS NOT TRUE THEN r_queue.lease_seconds ELSE 0 END);
-        conflates := conflates IS TRUE OR r_queue.conflates;
-        conflict := conflict OR r_queue.conflates <> (p_conflation IS TRUE);
-        v_queues := array_append(v_queues, r_queue);
+        CONTINUE WHEN NOT queen._is_registered(r_queue_pop);
+        PERFORM queen._touch_group(r_queue_pop.queue_id, r_pop.consumer_group,
+            CASE WHEN r_pop.auto_ack IS NOT TRUE THEN r_queue_pop.lease_seconds ELSE 0 END);
+        conflates := conflates IS TRUE OR r_queue_pop.conflates;
+        conflict := conflict OR r_queue_pop.conflates <> (p_conflation IS TRUE);
+        v_queue_pops := array_append(v_queue_pops, r_queue_pop);
     END LOOP;
     conflates := coalesce(conflates, p_conflation, false);
 
-    v_limit := queen._partition_limit(r_pop.max_partitions, conflates, r_pop.batch);
-    FOR r_queue IN SELECT q.* FROM unnest(v_queues) q ORDER BY random() LOOP
-        r_queue.max_partitions := v_limit;
-        r_queue.by_labels := true;
+    -- Deliver from one queue after another, until the pop is full.
+    v_max_partitions := queen._partition_limit(r_pop.max_partitions, conflates, r_pop.batch);
+    FOR r_queue_pop IN SELECT q.* FROM unnest(v_queue_pops) q ORDER BY random() LOOP
+        r_queue_pop.max_partitions := v_max_partitions;
+        r_queue_pop.by_labels := true;
         IF slices IS NOT NULL THEN
             -- This queue continues the lease, with what the earlier ones have left of the limits.
             SELECT slices[1].lease_id, r_pop.batch - sum(cardinality(s.payloads)),
-                   CASE WHEN v_limit > 0 THEN v_limit - count(DISTINCT s.partition_id) ELSE 0 END
-            INTO r_queue.lease_id, r_queue.batch, r_queue.max_partitions
+                   CASE WHEN v_max_partitions > 0 THEN v_max_partitions - count(DISTINCT s.partition_id) ELSE 0 END
+            INTO r_queue_pop.lease_id, r_queue_pop.batch, r_queue_pop.max_partitions
             FROM unnest(slices) s;
         END IF;
-        IF r_queue.unordered AND queen._has_priorities(r_queue.queue_id) THEN
+        IF r_queue_pop.unordered AND queen._has_priorities(r_queue_pop.queue_id) THEN
             CONTINUE WHEN slices IS NOT NULL; -- an open lease cannot continue another
-            slices := nullif(queen._pop(r_queue, p_ids => NULL), '{}');
+            slices := nullif(queen._pop(r_queue_pop, p_ids => NULL), '{}');
             CONTINUE WHEN slices IS NULL;
             RETURN;
-        ELSIF r_queue.has_controls THEN
-            r_queue := queen._load_controls(r_queue);
-            CONTINUE WHEN r_queue.max_messages = 0;
+        ELSIF r_queue_pop.has_controls THEN
+            r_queue_pop := queen._load_controls(r_queue_pop);
+            CONTINUE WHEN r_queue_pop.max_messages = 0;
         END IF;
-        r_found := queen._search(r_queue);
+        r_found := queen._search(r_queue_pop);
         CONTINUE WHEN coalesce(cardinality(r_found.slices), 0) = 0;
-        IF r_queue.has_emitted THEN
-            PERFORM queen._retract_earlier_runs(r_queue, r_found.slices);
+        IF r_queue_pop.has_emitted THEN
+            PERFORM queen._retract_earlier_runs(r_queue_pop, r_found.slices);
         END IF;
         slices := slices || r_found.slices;
         EXIT WHEN r_found.is_full OR queen._is_open_lease(slices[1].lease_id); -- no other queue can continue that

@@ -4,10 +4,11 @@ RETURNS queen.slice_row[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_slices queen.slice_row[];
-    v_place integer;
+    v_queue_position integer;
     v_wanted integer := 0;
     v_moved_to uuid[];
 BEGIN
+    -- A worker that keeps up has only arrivals to take, and wants a lease for each.
     IF cardinality(p_ids) = 1 AND r_pop.unordered AND r_pop.conflates IS FALSE AND r_pop.separate_leases AND r_pop.unordered_batch = 1
        AND r_pop.has_controls IS NOT TRUE AND NOT queen._has_priorities(r_pop.queue_id) THEN
         v_slices := CASE WHEN queen._is_plain(r_pop) THEN queen._claim_arrivals(r_pop) END;
@@ -16,8 +17,9 @@ BEGIN
         END IF;
         v_wanted := r_pop.max_partitions; -- nothing else is ready, so it will probably take them at once
     END IF;
-    v_place := array_position(p_ids, r_pop.queue_id);
+    v_queue_position := array_position(p_ids, r_pop.queue_id);
     v_moved_to := queen._move_for_pop(r_pop.queue_id, v_wanted);
-    -- _pop ignores the second occurrence of a partition.
-    RETURN queen._pop(r_pop, p_ids[:v_place - 1] || p_ids[v_place + 1:] || v_moved_to, p_listed_at[:v_place - 1] || p_listed_at[v_place + 1:]);
+    -- Their partitions replace the id of the queue. _pop ignores the second occurrence of a partition.
+    RETURN queen._pop(r_pop, p_ids[:v_queue_position - 1] || p_ids[v_queue_position + 1:] || v_moved_to,
+        p_listed_at[:v_queue_position - 1] || p_listed_at[v_queue_position + 1:]);
 END $$;

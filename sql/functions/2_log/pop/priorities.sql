@@ -45,7 +45,7 @@ RETURNS queen.slice_row[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_ids uuid[];
-    v_low uuid[];
+    v_low_ids uuid[];
     v_slices queen.slice_row[];
     r_round queen._round;
 BEGIN
@@ -53,6 +53,7 @@ BEGIN
     IF p_ids IS NOT NULL THEN -- the server may not have heard of an urgent arrival yet
         PERFORM queen._move_for_pop(r_pop.queue_id);
     END IF;
+    -- High priority.
     v_ids := queen._ready_with_prefix(r_pop, queen._spread_prefix('high'));
     IF v_ids IS NOT NULL THEN
         v_slices := queen._pop(r_pop, v_ids);
@@ -60,23 +61,25 @@ BEGIN
             RETURN v_slices;
         END IF;
     END IF;
-    v_low := queen._ready_with_prefix(r_pop, queen._spread_prefix('low'));
-    r_pop.excluded := v_low;
+    -- Normal priority, which is any partition that is not of a low one.
+    v_low_ids := queen._ready_with_prefix(r_pop, queen._spread_prefix('low'));
+    r_pop.excluded := v_low_ids;
     v_slices := queen._pop(r_pop, p_ids, p_listed_at);
-    IF v_slices IS NOT NULL OR v_low IS NULL THEN
+    IF v_slices IS NOT NULL OR v_low_ids IS NULL THEN
         RETURN v_slices;
     END IF;
     -- A server has offered only some of the ready partitions, and a search passes over those that are locked.
     r_round := queen._load_round(r_pop, p_restart => true);
     v_ids := ARRAY(
         SELECT s.partition_id FROM queen._pending_rows(r_pop.queue_id, r_pop.consumer_group, r_round, clock_timestamp()) s
-        WHERE s.ready_in_seconds <= 0 AND s.partition_id <> ALL (v_low) LIMIT 64);
+        WHERE s.ready_in_seconds <= 0 AND s.partition_id <> ALL (v_low_ids) LIMIT 64);
     IF v_ids <> '{}' THEN
         v_slices := queen._pop(r_pop, v_ids);
         IF v_slices IS NOT NULL OR queen._is_contended(r_pop, v_ids) THEN
             RETURN v_slices;
         END IF;
     END IF;
+    -- Low priority.
     r_pop.excluded := NULL;
-    RETURN queen._pop(r_pop, v_low);
+    RETURN queen._pop(r_pop, v_low_ids);
 END $$;

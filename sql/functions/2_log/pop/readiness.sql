@@ -28,22 +28,22 @@ LANGUAGE sql STABLE AS $$
                SELECT s.end_offset FROM queen.log_segments s
                WHERE s.partition_id = p.id AND s.base_offset >= greatest(p.last_offset + 1, p.log_start)
                ORDER BY s.base_offset DESC LIMIT 1), p.last_offset) END,
-           p.removed_frames > 0 OR p.restricted_to > coalesce(c.committed, -1),
-           c.committed, c.claimed_at, c.leased, c.blocked_until,
-           nullif(CASE WHEN c.committed IS NULL THEN p.xmax ELSE c.locker END, '0'), c.next_due
+           p.removed_frames > 0 OR p.restricted_to > coalesce(cursors.committed, -1),
+           cursors.committed, cursors.claimed_at, cursors.leased, cursors.blocked_until,
+           nullif(CASE WHEN cursors.committed IS NULL THEN p.xmax ELSE cursors.locker END, '0'), cursors.next_due
     FROM queen.log_partitions p
     LEFT JOIN LATERAL (
-        SELECT x.committed, x.next_due, x.claimed_at, nullif(x.xmax, x.xmin) AS locker,
-               x.worker_id IS NOT NULL OR x.counted_leases IS NOT NULL AS leased,
-               greatest(CASE WHEN x.worker_id IS NULL THEN x.retry_at ELSE x.lease_expires_at END,
-                   CASE WHEN x.rate_tokens IS NOT NULL OR x.counted_leases IS NOT NULL OR x.may_be_held
-                       THEN queen._limited_until(p.queue_id, x.partition_id, p_group, x.rate_tokens, x.rate_counted_at,
-                           x.counted_leases, x.may_be_held) END) AS blocked_until
-        FROM queen.log_consumers x
+        SELECT c.committed, c.next_due, c.claimed_at, nullif(c.xmax, c.xmin) AS locker,
+               c.worker_id IS NOT NULL OR c.counted_leases IS NOT NULL AS leased,
+               greatest(CASE WHEN c.worker_id IS NULL THEN c.retry_at ELSE c.lease_expires_at END,
+                   CASE WHEN c.rate_tokens IS NOT NULL OR c.counted_leases IS NOT NULL OR c.may_be_held
+                       THEN queen._limited_until(p.queue_id, c.partition_id, p_group, c.rate_tokens, c.rate_counted_at,
+                           c.counted_leases, c.may_be_held) END) AS blocked_until
+        FROM queen.log_consumers c
         -- One lookup per partition, whatever the statistics say. It runs backward, as in _named_partition.
-        WHERE x.partition_id = p.id AND x.consumer_group BETWEEN p_group AND p_group
-        ORDER BY x.consumer_group DESC LIMIT 1
-    ) c ON true
+        WHERE c.partition_id = p.id AND c.consumer_group BETWEEN p_group AND p_group
+        ORDER BY c.consumer_group DESC LIMIT 1
+    ) cursors ON true
 $$;
 
 -- Reports whether a row of _partition_states has new or open messages, or a cursor that must pass deleted ones. An emptied

@@ -10,10 +10,10 @@ BEGIN
         HAVING p_slices[1].lease_id <> '' AND count(DISTINCT s.partition_id) > 1;
     ELSIF queen._lease_length(p_slices[1].lease_id) = 0 THEN
         INSERT INTO queen.log_lease_members (lease_id, partition_ids, spans, expires_at)
-        SELECT p_slices[1].lease_id, array_agg(r.partition_id), array_agg(r.span), p_slices[1].lease_expires_at
+        SELECT p_slices[1].lease_id, array_agg(run.partition_id), array_agg(run.span), p_slices[1].lease_expires_at
         FROM (
             SELECT s.partition_id, unnest(range_agg(int8range(s.first_offset, s.last_offset, '[]'))) AS span
             FROM unnest(p_slices) s GROUP BY s.partition_id
-        ) r;
+        ) run;
     END IF;
 END $$;

@@ -52,20 +52,20 @@ BEGIN
         PERFORM queen._start_wide_search(r_pop.queue_id, v_group, v_passed_before, v_watermark);
     END IF;
     -- A replay could do without any cursors, but those of a recent backlog are much cheaper to create together.
-    SELECT queen._create_cursors(v_group, array_agg(h.id ORDER BY h.id), array_agg(p.committed ORDER BY h.id)) INTO v_created
+    SELECT queen._create_cursors(v_group, array_agg(head.id ORDER BY head.id), array_agg(start.committed ORDER BY head.id)) INTO v_created
     FROM (
         SELECT x.id, x.log_start, x.head_offset FROM queen.partition_head x
         WHERE x.queue_id = r_pop.queue_id AND x.last_write_at >= greatest(queen._watermark_bound(v_passed_before),
             CASE WHEN v_replay_from IS NOT NULL THEN statement_timestamp() - interval '1 hour' END)
         ORDER BY x.last_write_at -- forces the index that passes over the dormant partitions
         LIMIT CASE WHEN v_replay_from IS NOT NULL THEN 50000 END
-    ) h
-    CROSS JOIN LATERAL queen._position_before(h.id, h.log_start, h.head_offset, r_start.start_at,
-        CASE WHEN r_start.is_returning THEN 0 WHEN r_start.mode = 'all' THEN h.log_start END) p
-    WHERE (SELECT true FROM queen.log_consumers c WHERE c.partition_id = h.id AND c.consumer_group = v_group) IS NULL;
+    ) head
+    CROSS JOIN LATERAL queen._position_before(head.id, head.log_start, head.head_offset, r_start.start_at,
+        CASE WHEN r_start.is_returning THEN 0 WHEN r_start.mode = 'all' THEN head.log_start END) start
+    WHERE (SELECT true FROM queen.log_consumers c WHERE c.partition_id = head.id AND c.consumer_group = v_group) IS NULL;
     -- A group that starts at every head has nothing pending, so its scan can skip the existing partitions.
     IF v_passed_before IS NULL AND r_start.mode = 'new' AND r_start.start_at IS NULL AND NOT r_start.is_returning
-        AND v_created = (SELECT count(*) FROM queen.log_partitions p WHERE p.queue_id = r_pop.queue_id) THEN
+        AND v_created = (SELECT count(*) FROM queen.log_partitions start WHERE start.queue_id = r_pop.queue_id) THEN
         PERFORM queen._start_watermark(r_pop.queue_id, v_group, v_watermark);
     END IF;
 EXCEPTION WHEN foreign_key_violation THEN

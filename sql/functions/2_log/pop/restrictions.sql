@@ -24,7 +24,7 @@ BEGIN
         END IF;
         -- An open message is due at once, so one that delayedProcessing or windowBuffer holds back must not become one.
         PERFORM queen._pass_canceled(r_cursor, p_open_before => CASE WHEN r_pop.unordered
-            AND queen._is_due(r_pop.window_seconds, 0, r_batch.partition_id, r_batch.log_start, r_cursor.committed)
+            AND queen._is_due(r_pop.window_seconds, 0 /* p_delay */, r_batch.partition_id, r_batch.log_start, r_cursor.committed)
             THEN CASE WHEN r_pop.delay_seconds > 0 THEN clock_timestamp() - make_interval(secs => r_pop.delay_seconds)
                 ELSE 'infinity' END END);
     END IF;
@@ -54,7 +54,7 @@ DECLARE
 BEGIN
     IF r_pop.conflates THEN
         p_first := greatest(r_batch.committed + 1, r_batch.log_start);
-    ELSIF r_batch.kind IS NULL AND r_pop.auto_ack IS NOT TRUE THEN
+    ELSIF queen._is_ordered_batch(r_batch) AND r_pop.auto_ack IS NOT TRUE THEN
         v_next := queen._first_expiring(r_batch.partition_id, p_first + 1, r_batch.last_offset);
         IF v_next IS NOT NULL AND queen._ignores_expiry(r_batch.partition_id, r_pop.consumer_group) THEN
             RETURN NULL;
@@ -73,28 +73,30 @@ DECLARE
     r_earlier queen._batch;
     v_runs queen._batch[] := '{}';
     v_offset bigint;
-    v_clear integer;
-    v_stop bigint;
+    v_deliverable integer; -- the leading messages of the batch that may be delivered
+    v_stop bigint; -- the offset before which an expiry ends the batch
 BEGIN
     FOREACH r_batch IN ARRAY p_runs LOOP
-        v_clear := 0;
+        v_deliverable := 0;
         FOR v_offset IN
             SELECT m.at FROM queen._message_offsets(r_batch.partition_id, r_pop.consumer_group, r_batch.first_offset,
                 CASE WHEN r_batch.kind = 'due' THEN 0 ELSE coalesce(r_batch.messages, 0) END) m
             WHERE m.at <= r_batch.last_offset
         LOOP
-            IF v_clear = 0 THEN
+            IF v_deliverable = 0 THEN
                 v_stop := queen._expiry_stop(r_pop, r_batch, v_offset);
             END IF;
             -- In this order, a cancellation that commits between the two tests is found by the second.
             IF (v_offset >= v_stop) IS NOT TRUE AND NOT queen._is_being_canceled(r_pop.queue_id, r_batch.partition_id, v_offset) THEN
-                v_clear := v_clear + 1;
+                v_deliverable := v_deliverable + 1;
                 CONTINUE WHEN NOT queen._is_canceled(r_batch.partition_id, r_pop.consumer_group, v_offset);
-                v_clear := v_clear - 1;
+                v_deliverable := v_deliverable - 1;
             END IF;
+            -- This message must not be delivered.
             IF r_pop.conflates IS NOT TRUE THEN
-                RETURN v_runs || queen._trim_batches(r_pop, ARRAY[r_batch], v_clear, p_leases => NULL);
+                RETURN v_runs || queen._trim_batches(r_pop, ARRAY[r_batch], v_deliverable, p_leases => NULL);
             END IF;
+            -- Go back to the newest message that may.
             r_earlier := r_batch;
             r_earlier.first_offset := r_batch.committed + 1;
             LOOP

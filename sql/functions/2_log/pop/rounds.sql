@@ -10,7 +10,7 @@ CREATE OR REPLACE FUNCTION queen._load_round(r_pop queen._pop_request, p_restart
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_round queen._round;
-    v_low timestamptz;
+    v_watermark timestamptz;
     v_updated_at timestamptz;
 BEGIN
     IF NOT p_restart THEN
@@ -25,21 +25,21 @@ BEGIN
     -- The watermark is read a second time if this call has advanced it.
     FOR v_read IN 1..2 LOOP
         SELECT w.last_empty_scan_at, w.updated_at, w.held[r_round.list_position + 1 :]
-        INTO v_low, v_updated_at, r_round.still_pending
+        INTO v_watermark, v_updated_at, r_round.still_pending
         FROM queen.consumer_watermarks w WHERE w.queue_id = r_pop.queue_id AND w.consumer_group = r_pop.consumer_group;
-        v_low := queen._watermark_bound(v_low);
+        v_watermark := queen._watermark_bound(v_watermark);
         EXIT WHEN r_round.started_at IS NOT NULL OR v_read = 2;
         EXIT WHEN NOT queen._watermark_is_due(v_updated_at, r_round.still_pending);
         IF coalesce(cardinality(r_round.still_pending), 0) <= 64 THEN
-            PERFORM FROM queen.log_partitions p WHERE p.queue_id = r_pop.queue_id AND p.last_write_at >= v_low
+            PERFORM FROM queen.log_partitions p WHERE p.queue_id = r_pop.queue_id AND p.last_write_at >= v_watermark
             ORDER BY p.last_write_at OFFSET 64 LIMIT 1;
             EXIT WHEN NOT FOUND;
         END IF;
         EXIT WHEN NOT queen._count_lock(16); -- a pop by labels leaves further queues to later pops
         PERFORM queen._advance_watermark(r_pop.queue_id, r_pop.consumer_group, 50000);
     END LOOP;
-    IF r_round.write_at IS NULL OR r_round.write_at < v_low THEN
-        r_round.write_at := v_low - interval '1 microsecond';
+    IF r_round.write_at IS NULL OR r_round.write_at < v_watermark THEN
+        r_round.write_at := v_watermark - interval '1 microsecond';
         r_round.stamp := 'infinity';
     END IF;
     RETURN r_round;

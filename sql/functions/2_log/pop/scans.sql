@@ -19,37 +19,38 @@ DECLARE
     v_now timestamptz := clock_timestamp();
 BEGIN
     OPEN v_scan NO SCROLL FOR
-    SELECT s.id, s.name, s.log_start, s.head_offset, s.has_gaps,
-           greatest(c.committed + 1, s.log_start) AS first_offset, NULL::bigint AS last_offset,
+    SELECT candidate.id, candidate.name, candidate.log_start, candidate.head_offset, candidate.has_gaps,
+           greatest(locked.committed + 1, candidate.log_start) AS first_offset, NULL::bigint AS last_offset,
            NULL::integer AS messages, false AS isolated,
-           c.ctid, c.committed, c.skipped, c.attempt_offset, c.attempt_end, c.attempt_count, s.locker,
-           s.listed_at, s.visited, NULL::timestamptz AS last_write_at, NULL::timestamptz AS last_stamp, c.handling,
-           c.next_due, NULL::text AS kind, NULL::integer AS leases, c.may_be_canceled, NULL::integer AS max_messages,
-           NULL::integer AS max_leases, c.after_expiry
+           locked.ctid, locked.committed, locked.skipped, locked.attempt_offset, locked.attempt_end, locked.attempt_count, candidate.locker,
+           candidate.listed_at, candidate.visited, NULL::timestamptz AS last_write_at, NULL::timestamptz AS last_stamp, locked.handling,
+           locked.next_due, NULL::text AS kind, NULL::integer AS leases, locked.may_be_canceled, NULL::integer AS max_messages,
+           NULL::integer AS max_leases, locked.after_expiry
     FROM (
-        SELECT o.id, o.name, o.log_start, o.head_offset, o.has_gaps, o.committed, o.locker, u.listed_at, u.visited
+        SELECT state.id, state.name, state.log_start, state.head_offset, state.has_gaps, state.committed, state.locker,
+            listed.listed_at, listed.visited
         FROM (
             SELECT unnest(p_ids) AS id, unnest(p_listed_at) AS listed_at,
                    generate_series(1, cardinality(p_ids)) AS visited
-        ) u
-        CROSS JOIN LATERAL (SELECT * FROM queen._partition_states(r_pop.consumer_group) x WHERE x.id = u.id OFFSET 0) o
-        WHERE o.queue_id = r_pop.queue_id
-          AND (o.blocked_until > v_now OR o.claimed_at BETWEEN u.listed_at AND v_now) IS NOT TRUE
-          AND (o.next_due <= v_now OR (o.head_offset <= o.committed) IS NOT TRUE
-              AND queen._is_due(r_pop.window_seconds, r_pop.delay_seconds, o.id, o.log_start, o.committed))
+        ) listed
+        CROSS JOIN LATERAL (SELECT * FROM queen._partition_states(r_pop.consumer_group) x WHERE x.id = listed.id OFFSET 0) state
+        WHERE state.queue_id = r_pop.queue_id
+          AND (state.blocked_until > v_now OR state.claimed_at BETWEEN listed.listed_at AND v_now) IS NOT TRUE
+          AND (state.next_due <= v_now OR (state.head_offset <= state.committed) IS NOT TRUE
+              AND queen._is_due(r_pop.window_seconds, r_pop.delay_seconds, state.id, state.log_start, state.committed))
         OFFSET 0
-    ) s
+    ) candidate
     LEFT JOIN LATERAL (
-        SELECT x.ctid, x.committed, x.skipped, x.attempt_offset, x.attempt_end, x.attempt_count, x.next_due,
-               CASE WHEN x.handling_to > x.committed THEN x.handling END AS handling,
-               CASE WHEN x.claimed_at IS NOT NULL THEN false END AS may_be_canceled,
-               x.worker_id IS NOT NULL OR (x.isolated_to > x.committed) IS TRUE AS after_expiry
-        FROM queen.log_consumers x
-        WHERE x.partition_id = s.id AND x.consumer_group = r_pop.consumer_group
-          AND queen._is_free(x.worker_id, x.lease_expires_at, x.retry_at, v_now)
+        SELECT c.ctid, c.committed, c.skipped, c.attempt_offset, c.attempt_end, c.attempt_count, c.next_due,
+               CASE WHEN c.handling_to > c.committed THEN c.handling END AS handling,
+               CASE WHEN c.claimed_at IS NOT NULL THEN false END AS may_be_canceled,
+               c.worker_id IS NOT NULL OR (c.isolated_to > c.committed) IS TRUE AS after_expiry
+        FROM queen.log_consumers c
+        WHERE c.partition_id = candidate.id AND c.consumer_group = r_pop.consumer_group
+          AND queen._is_free(c.worker_id, c.lease_expires_at, c.retry_at, v_now)
         FOR UPDATE SKIP LOCKED
-    ) c ON true
-    WHERE c.committed IS NOT NULL OR s.committed IS NULL;
+    ) locked ON true
+    WHERE locked.committed IS NOT NULL OR candidate.committed IS NULL; -- it has locked the cursor, or there is none
     RETURN v_scan;
 END $$;
 
@@ -62,35 +63,36 @@ DECLARE
     v_now timestamptz := clock_timestamp();
 BEGIN
     OPEN v_scan NO SCROLL FOR
-    SELECT s.id, s.name, s.log_start, s.head_offset, s.has_gaps,
-           greatest(c.committed + 1, s.log_start) AS first_offset, NULL::bigint AS last_offset,
+    SELECT candidate.id, candidate.name, candidate.log_start, candidate.head_offset, candidate.has_gaps,
+           greatest(locked.committed + 1, candidate.log_start) AS first_offset, NULL::bigint AS last_offset,
            NULL::integer AS messages, false AS isolated,
-           c.ctid, c.committed, c.skipped, c.attempt_offset, c.attempt_end, c.attempt_count, s.locker,
-           r_round.started_at, s.visited::integer, s.last_write_at, s.last_stamp, c.handling,
-           c.next_due, NULL::text AS kind, NULL::integer AS leases, c.may_be_canceled, NULL::integer AS max_messages,
-           NULL::integer AS max_leases, c.after_expiry
+           locked.ctid, locked.committed, locked.skipped, locked.attempt_offset, locked.attempt_end, locked.attempt_count, candidate.locker,
+           r_round.started_at, candidate.visited::integer, candidate.last_write_at, candidate.last_stamp, locked.handling,
+           locked.next_due, NULL::text AS kind, NULL::integer AS leases, locked.may_be_canceled, NULL::integer AS max_messages,
+           NULL::integer AS max_leases, locked.after_expiry
     FROM (
-        SELECT o.*, row_number() OVER (ORDER BY o.last_write_at, o.last_stamp ROWS CURRENT ROW) AS visited
-        FROM queen._partition_states(r_pop.consumer_group) o
-        WHERE o.queue_id = r_pop.queue_id AND (o.last_write_at, o.last_stamp) >= (r_round.write_at, r_round.stamp)
-    ) s
+        SELECT state.*, row_number() OVER (ORDER BY state.last_write_at, state.last_stamp ROWS CURRENT ROW) AS visited
+        FROM queen._partition_states(r_pop.consumer_group) state
+        WHERE state.queue_id = r_pop.queue_id AND (state.last_write_at, state.last_stamp) >= (r_round.write_at, r_round.stamp)
+    ) candidate
     LEFT JOIN LATERAL (
-        SELECT x.ctid, x.committed, x.skipped, x.attempt_offset, x.attempt_end, x.attempt_count, x.next_due,
-               CASE WHEN x.handling_to > x.committed THEN x.handling END AS handling,
-               CASE WHEN x.claimed_at IS NOT NULL THEN false END AS may_be_canceled,
-               x.worker_id IS NOT NULL OR (x.isolated_to > x.committed) IS TRUE AS after_expiry
-        FROM queen.log_consumers x
-        WHERE x.partition_id = s.id AND x.consumer_group = r_pop.consumer_group
-          AND queen._is_free(x.worker_id, x.lease_expires_at, x.retry_at, v_now)
+        SELECT c.ctid, c.committed, c.skipped, c.attempt_offset, c.attempt_end, c.attempt_count, c.next_due,
+               CASE WHEN c.handling_to > c.committed THEN c.handling END AS handling,
+               CASE WHEN c.claimed_at IS NOT NULL THEN false END AS may_be_canceled,
+               c.worker_id IS NOT NULL OR (c.isolated_to > c.committed) IS TRUE AS after_expiry
+        FROM queen.log_consumers c
+        WHERE c.partition_id = candidate.id AND c.consumer_group = r_pop.consumer_group
+          AND queen._is_free(c.worker_id, c.lease_expires_at, c.retry_at, v_now)
         FOR UPDATE SKIP LOCKED
-    ) c ON true
-    WHERE (s.head_offset > coalesce(s.committed, s.log_start - 1) OR s.next_due <= v_now)
-      AND (s.blocked_until > v_now OR s.claimed_at BETWEEN r_round.started_at AND v_now) IS NOT TRUE
+    ) locked ON true
+    WHERE (candidate.head_offset > coalesce(candidate.committed, candidate.log_start - 1) OR candidate.next_due <= v_now)
+      AND (candidate.blocked_until > v_now OR candidate.claimed_at BETWEEN r_round.started_at AND v_now) IS NOT TRUE
       -- Only a partition written since the round began can be too new, so the others need no lookup.
-      AND CASE WHEN s.last_write_at >= queen._watermark_bound(r_round.started_at) AND r_round.started_at <= v_now
-          THEN queen._first_unread_at(s.id, s.log_start, s.committed) <@ tstzrange(r_round.started_at, v_now)
+      AND CASE WHEN candidate.last_write_at >= queen._watermark_bound(r_round.started_at) AND r_round.started_at <= v_now
+          THEN queen._first_unread_at(candidate.id, candidate.log_start, candidate.committed) <@ tstzrange(r_round.started_at, v_now)
           END IS NOT TRUE
-      AND (s.next_due <= v_now OR queen._is_due(r_pop.window_seconds, r_pop.delay_seconds, s.id, s.log_start, s.committed))
-      AND (c.committed IS NOT NULL OR s.committed IS NULL);
+      AND (candidate.next_due <= v_now
+          OR queen._is_due(r_pop.window_seconds, r_pop.delay_seconds, candidate.id, candidate.log_start, candidate.committed))
+      AND (locked.committed IS NOT NULL OR candidate.committed IS NULL); -- it has locked the cursor, or there is none
     RETURN v_scan;
 END $$;

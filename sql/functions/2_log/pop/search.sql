@@ -18,16 +18,17 @@ DECLARE
     r_last queen._batch;
     v_started_at timestamptz;
     v_shuffle boolean;
-    v_rolled_back uuid;
-    v_short boolean := r_pop.batch = 1 AND (r_pop.separate_leases OR r_pop.random_order) IS NOT TRUE
+    v_rolled_back_id uuid;
+    v_try_short_path boolean := r_pop.batch = 1 AND (r_pop.separate_leases OR r_pop.random_order) IS NOT TRUE
         AND queen._is_plain(r_pop);
 BEGIN
+    -- Choose from the rest of the saved round, and if the pop is not full then, from a new one.
     LOOP
         v_started_at := coalesce(r_round.started_at, clock_timestamp());
-        IF v_short THEN
+        IF v_try_short_path THEN
             r_last := queen._first_ready(r_pop, r_round);
             IF queen._rolled_back(r_last.previous_locker) THEN
-                v_rolled_back := r_last.partition_id; -- the lock has replaced the trace, so the scans will not find it
+                v_rolled_back_id := r_last.partition_id; -- the lock has replaced the trace, so the scans will not find it
             ELSIF r_last.cursor_tid IS NOT NULL AND r_pop.unordered THEN
                 slices := nullif(queen._claim_unordered(r_pop, r_last.partition_id, p_listed_at => NULL), '{}');
             ELSIF r_last.cursor_tid IS NOT NULL AND NOT queen._may_be_canceled(r_pop.queue_id, r_last.partition_id, r_last.committed) THEN
@@ -40,13 +41,13 @@ BEGIN
                 is_full := true;
                 RETURN;
             END IF;
-            v_short := r_last.partition_id IS NULL; -- the scans would find nothing either
+            v_try_short_path := r_last.partition_id IS NULL; -- if so, the scans would find nothing either
         END IF;
-        IF r_round.still_pending <> '{}' AND NOT v_short THEN
+        IF r_round.still_pending <> '{}' AND NOT v_try_short_path THEN
             r_chosen := queen._choose_batches(r_pop, queen._scan_list(r_pop, r_round.still_pending,
                 array_fill(r_round.started_at, ARRAY[cardinality(r_round.still_pending)])), r_chosen.batches);
         END IF;
-        IF r_chosen.is_full IS NOT TRUE AND NOT v_short THEN
+        IF r_chosen.is_full IS NOT TRUE AND NOT v_try_short_path THEN
             r_chosen := queen._choose_batches(r_pop, queen._scan_queue(r_pop, r_round), r_chosen.batches);
         END IF;
         EXIT WHEN r_chosen.is_full OR r_round.started_at IS NULL;
@@ -55,7 +56,7 @@ BEGIN
 
     -- The pop before this one may have failed on the first partition, so another gets a chance.
     v_shuffle := r_chosen.batches IS NOT NULL AND (r_pop.random_order
-        OR r_chosen.batches[1].partition_id = v_rolled_back OR queen._rolled_back(r_chosen.batches[1].previous_locker));
+        OR r_chosen.batches[1].partition_id = v_rolled_back_id OR queen._rolled_back(r_chosen.batches[1].previous_locker));
     IF v_shuffle THEN
         r_chosen := queen._choose_batches(r_pop,
             queen._scan_list(r_pop, queen._shuffled_partitions(r_pop, r_chosen.batches[1].partition_id)));
@@ -70,7 +71,7 @@ BEGIN
         RETURN; -- the round stays where it is; the array is empty if other pops have used up the group's limits
     END IF;
 
-    -- The size limit or the group's limits may have ended the pop before its last batch.
+    -- Save where the next pop continues. The size limit or the group's limits may have ended this one before its last batch.
     FOR i IN REVERSE coalesce(cardinality(r_chosen.batches), 0)..1 LOOP
         r_last := r_chosen.batches[i];
         EXIT WHEN r_last.partition_id = slices[cardinality(slices)].partition_id;

@@ -1,7 +1,7 @@
 /*
  * Validates a request and calls _load_queue. On the group's first pop it registers the group, after creating the queue
- * if necessary. A pop of one partition, p_partition, does neither, except that it registers a group that asks for conflation. Before that, it
- * moves the queue's arrivals, which are older than the subscription.
+ * if necessary. A pop of one partition, p_partition, does neither, except that it registers a group that asks for
+ * conflation. Before that, it moves the queue's arrivals, which are older than the subscription.
  *
  * p_waited_ms marks a repeated attempt of a waiting pop. It does not create a deleted queue again, and the messages
  * pushed since the wait began count as new.
@@ -26,7 +26,7 @@ BEGIN
             PERFORM queen._move_for_pop(r_loaded.queue_id, p_key => p_partition);
         END IF;
     END IF;
-    -- The names of a registered group were checked when it registered.
+    -- The usual case: the group is registered, without conflation. Its names were checked when it registered.
     IF r_loaded.conflates IS FALSE AND p_conflation IS NOT TRUE
        AND current_setting('transaction_isolation') = 'read committed' THEN
         RETURN r_loaded;
@@ -41,10 +41,10 @@ BEGIN
             clock_timestamp() - make_interval(secs => 30 + least(p_waited_ms, 86400000) / 1000.0));
     END IF;
     r_pop.queue_id := r_loaded.queue_id;
-    IF r_loaded.conflates IS NULL AND r_loaded.has_controls THEN
+    IF NOT queen._is_registered(r_loaded) AND r_loaded.has_controls THEN
         PERFORM queen._record_return(r_pop) WHERE queen._has_reset(r_pop.queue_id, r_pop.consumer_group);
     END IF;
-    IF r_loaded.conflates IS NULL AND (CASE WHEN r_loaded.queue_id IS NULL
+    IF NOT queen._is_registered(r_loaded) AND (CASE WHEN r_loaded.queue_id IS NULL
         THEN p_partition IS NULL AND p_waited_ms IS NULL ELSE p_partition IS NULL OR p_conflation END) THEN
         -- A first pop that rolled back left no cursor, but its registration locked the queue row.
         r_pop.random_order := (SELECT queen._rolled_back(q.xmax) FROM queen.queues q WHERE q.id = r_loaded.queue_id);

@@ -15,14 +15,15 @@ CREATE OR REPLACE FUNCTION queen._advance_watermark(p_queue_id uuid, p_group tex
 RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    c_first CONSTANT uuid := '00000000-0000-0000-0000-000000000000';
+    c_lowest_id CONSTANT uuid := '00000000-0000-0000-0000-000000000000';
     r_old queen.consumer_watermarks;
     r_partition record;
     v_mark timestamptz := queen._quiet_mark(p_queue_id); -- first, while this transaction may still have no id
     v_now timestamptz := clock_timestamp();
-    v_at timestamptz;
-    v_id uuid;
-    v_still_pending uuid[];
+    -- The position in the order of (last_write_at, id) up to which the partitions have been examined.
+    v_reached_at timestamptz;
+    v_reached_id uuid;
+    v_still_pending uuid[]; -- the new value of held
     v_is_full boolean := false;
     v_has_more boolean := false;
 BEGIN
@@ -41,8 +42,8 @@ BEGIN
     IF NOT FOUND OR NOT queen._watermark_is_due(r_old.updated_at, r_old.held) THEN
         RETURN;
     END IF;
-    v_at := queen._watermark_bound(r_old.last_empty_scan_at);
-    v_id := coalesce(r_old.last_empty_scan_id, c_first);
+    v_reached_at := queen._watermark_bound(r_old.last_empty_scan_at);
+    v_reached_id := coalesce(r_old.last_empty_scan_id, c_lowest_id);
     v_mark := queen._watermark_bound(greatest(r_old.last_empty_scan_at, v_mark, 'epoch'));
     v_still_pending := ARRAY(
         SELECT u.id FROM unnest(r_old.held) u (id)
@@ -63,28 +64,28 @@ BEGIN
                    ) AS max_listed, -- NULL unless the partition must be added to the list
                    (row_number() OVER (ORDER BY p.last_write_at, p.id ROWS CURRENT ROW) = p_rows) IS TRUE AS is_last
             FROM queen.log_partitions p
-            WHERE p.queue_id = p_queue_id AND (p.last_write_at, p.id) > (v_at, v_id) AND p.last_write_at < v_mark
+            WHERE p.queue_id = p_queue_id AND (p.last_write_at, p.id) > (v_reached_at, v_reached_id) AND p.last_write_at < v_mark
             ORDER BY p.last_write_at, p.id LIMIT p_rows
-        ) x
-        WHERE x.max_listed IS NOT NULL OR x.is_last
+        ) passed
+        WHERE passed.max_listed IS NOT NULL OR passed.is_last
     LOOP
         IF r_partition.max_listed IS NOT NULL THEN
             v_is_full := cardinality(v_still_pending) >= r_partition.max_listed;
             EXIT WHEN v_is_full;
             v_still_pending := v_still_pending || r_partition.id;
         END IF;
-        v_at := r_partition.last_write_at;
-        v_id := r_partition.id;
+        v_reached_at := r_partition.last_write_at;
+        v_reached_id := r_partition.id;
         v_has_more := r_partition.is_last;
     END LOOP;
     IF NOT (v_is_full OR v_has_more) THEN
-        v_at := v_mark;
-        v_id := c_first;
+        v_reached_at := v_mark;
+        v_reached_id := c_lowest_id;
     END IF;
     INSERT INTO queen.consumer_watermarks AS w (queue_id, consumer_group, last_empty_scan_at, last_empty_scan_id, held,
         updated_at)
-    VALUES (p_queue_id, p_group, v_at + interval '1 second', v_id, v_still_pending,
-        clock_timestamp() - make_interval(mins => v_has_more::integer))
+    VALUES (p_queue_id, p_group, v_reached_at + interval '1 second', v_reached_id, v_still_pending,
+        clock_timestamp() - make_interval(mins => v_has_more::integer)) -- an earlier time makes the next advance due at once
     ON CONFLICT (queue_id, consumer_group) DO UPDATE
     SET last_empty_scan_at = excluded.last_empty_scan_at, last_empty_scan_id = excluded.last_empty_scan_id,
         held = CASE WHEN w.held = excluded.held THEN w.held ELSE excluded.held END, -- avoids a TOAST rewrite
@@ -115,7 +116,8 @@ DECLARE
     v_mark timestamptz;
 BEGIN
     SELECT m.marked_at INTO v_mark FROM queen.clock_marks m
-    WHERE m.xid < pg_snapshot_xmin(pg_current_snapshot()) AND m.marked_at <= (SELECT coalesce(queen._arrivals_since(p_queue_id), 'infinity'))
+    WHERE m.xid < pg_snapshot_xmin(pg_current_snapshot())
+      AND m.marked_at <= (SELECT coalesce(queen._arrivals_since(p_queue_id), 'infinity'))
     ORDER BY m.marked_at DESC
     LIMIT 1;
     IF pg_current_xact_id_if_assigned() IS NULL THEN

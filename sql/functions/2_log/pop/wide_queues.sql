@@ -24,17 +24,17 @@ DECLARE
     v_held uuid[];
 BEGIN
     IF queen._is_wide(p_queue_id) THEN
-        SELECT min(queen._watermark_bound(w.last_empty_scan_at)), array_agg(h.id) FILTER (WHERE h.id IS NOT NULL)
+        SELECT min(queen._watermark_bound(watermarks.last_empty_scan_at)), array_agg(listed.id) FILTER (WHERE listed.id IS NOT NULL)
         INTO v_from, v_held
         FROM (
             SELECT p_group WHERE p_group IS NOT NULL
             UNION ALL
             SELECT a.consumer_group FROM queen.group_activity a WHERE a.queue_id = p_queue_id AND p_group IS NULL
-        ) g (name)
+        ) groups (name)
         LEFT JOIN LATERAL (
-            SELECT * FROM queen.consumer_watermarks x WHERE x.queue_id = p_queue_id AND x.consumer_group = g.name OFFSET 0
-        ) w ON true
-        LEFT JOIN LATERAL unnest(w.held) h (id) ON true;
+            SELECT * FROM queen.consumer_watermarks x WHERE x.queue_id = p_queue_id AND x.consumer_group = groups.name OFFSET 0
+        ) watermarks ON true
+        LEFT JOIN LATERAL unnest(watermarks.held) listed (id) ON true;
     END IF;
     RETURN ARRAY(
         SELECT unnest(v_held)

@@ -19,13 +19,15 @@ SET enable_memoize = off -- each cursor is read once, so a cache would only cost
 AS $$
 DECLARE
     r_done record;
-    v_rows queen.completion_row[] := '{}';
-    v_queue_id uuid;
-    v_group text;
-    v_long_ids uuid[];
-    v_long_groups text[];
+    v_completions queen.completion_row[] := '{}';
     v_outcomes queen._job_outcome[];
     v_now timestamptz := clock_timestamp();
+    -- The queue and group whose activity was recorded last.
+    v_queue_id uuid;
+    v_group text;
+    -- The cursors whose leases have lasted so long that servers must be told of their end.
+    v_long_ids uuid[];
+    v_long_groups text[];
     v_first_queue uuid;
     v_first_records boolean;
 BEGIN
@@ -33,49 +35,51 @@ BEGIN
     SELECT o.queue_id, o.records INTO v_first_queue, v_first_records FROM queen._completing_queue(p_tenant_id, p_partition_ids[1]) o;
     FOR r_done IN
         UPDATE queen.log_consumers c
-        SET committed = greatest(c.committed, l.upto),
-            total_consumed = c.total_consumed + greatest(l.upto - c.committed, 0),
-            batch_end = CASE WHEN l.partial THEN c.batch_end END,
-            worker_id = CASE WHEN l.partial THEN c.worker_id END,
-            lease_expires_at = CASE WHEN l.partial THEN c.lease_expires_at END,
-            completed_lease_id = CASE WHEN l.partial THEN c.completed_lease_id ELSE c.worker_id END,
-            batch_retry_count = CASE WHEN l.partial THEN c.batch_retry_count ELSE 0 END,
-            last_error = CASE WHEN l.partial THEN c.last_error END,
+        SET committed = greatest(c.committed, lease.upto),
+            total_consumed = c.total_consumed + greatest(lease.upto - c.committed, 0),
+            batch_end = CASE WHEN lease.partial THEN c.batch_end END,
+            worker_id = CASE WHEN lease.partial THEN c.worker_id END,
+            lease_expires_at = CASE WHEN lease.partial THEN c.lease_expires_at END,
+            completed_lease_id = CASE WHEN lease.partial THEN c.completed_lease_id ELSE c.worker_id END,
+            batch_retry_count = CASE WHEN lease.partial THEN c.batch_retry_count ELSE 0 END,
+            last_error = CASE WHEN lease.partial THEN c.last_error END,
             last_stack = NULL, stalled_since = NULL,
-            attempt_offset = CASE WHEN l.partial THEN c.attempt_offset END,
-            attempt_count = CASE WHEN l.partial THEN c.attempt_count ELSE 0 END
+            attempt_offset = CASE WHEN lease.partial THEN c.attempt_offset END,
+            attempt_count = CASE WHEN lease.partial THEN c.attempt_count ELSE 0 END
         FROM (
             -- One subquery for all, because an update copies the row of each of its sources.
-            SELECT u.item, o.*, x.*
+            SELECT given.item, queue.*, locked.*
             FROM (
                 SELECT unnest(p_partition_ids) AS id, unnest(p_groups) AS consumer_group, unnest(p_lease_ids) AS lease_id,
                        unnest(p_offsets) AS upto, generate_series(0, cardinality(p_partition_ids) - 1) AS item
-            ) u
-            CROSS JOIN LATERAL queen._completing_queue(p_tenant_id, u.id, v_first_queue, v_first_records) o
+            ) given
+            CROSS JOIN LATERAL queen._completing_queue(p_tenant_id, given.id, v_first_queue, v_first_records) queue
             CROSS JOIN LATERAL (
-                SELECT x.ctid, x.committed, coalesce(u.upto, x.batch_end) AS upto, u.upto < x.batch_end AS partial,
+                -- partial is true if the lease continues. earlier is the cursor before the update, if an outcome may need it.
+                SELECT x.ctid, x.committed, coalesce(given.upto, x.batch_end) AS upto, given.upto < x.batch_end AS partial,
                        greatest(x.committed + 1, x.attempt_offset) AS first_offset,
-                       CASE WHEN o.records OR x.lease_conflated THEN x END AS earlier
+                       CASE WHEN queue.records OR x.lease_conflated THEN x END AS earlier
                 FROM queen.log_consumers x
-                WHERE x.partition_id = u.id AND x.consumer_group = u.consumer_group AND o.records IS NOT NULL
-                  AND x.worker_id = u.lease_id COLLATE "C" AND x.lease_expires_at > v_now
-                  AND coalesce(u.upto, x.batch_end) BETWEEN least(x.committed + 1, x.batch_end) AND x.batch_end
+                WHERE x.partition_id = given.id AND x.consumer_group = given.consumer_group AND queue.records IS NOT NULL
+                  AND x.worker_id = given.lease_id COLLATE "C" AND x.lease_expires_at > v_now
+                  AND coalesce(given.upto, x.batch_end) BETWEEN least(x.committed + 1, x.batch_end) AND x.batch_end
                 FOR UPDATE SKIP LOCKED
-            ) x
+            ) locked
             OFFSET 0
-        ) l
-        WHERE c.ctid = l.ctid
-        RETURNING l.queue_id, c.consumer_group, queen._completion_result(l.item,
-            p_lease_released => l.partial IS NOT TRUE,
-            p_completed => CASE WHEN c.lease_conflated THEN (l.partial IS NOT TRUE)::integer
-                WHEN l.compacted THEN queen._count_messages(c.partition_id, l.first_offset, l.upto)
-                ELSE greatest(l.upto - l.first_offset + 1, 0) END,
-            p_conflated => CASE WHEN c.lease_conflated AND l.partial IS NOT TRUE THEN l.upto - l.committed - 1 END
-        ) AS result, c.partition_id, l.earlier, l.upto,
-            l.records AND l.first_offset <= l.upto OR c.lease_conflated AND l.partial IS NOT TRUE AND l.first_offset < l.upto AS has_outcome,
-            l.partial IS NOT TRUE AND queen._is_long_lease(c.lease_acquired_at, clock_timestamp()) AS was_long
+        ) lease
+        WHERE c.ctid = lease.ctid
+        RETURNING lease.queue_id, c.consumer_group, queen._completion_result(lease.item,
+            p_lease_released => lease.partial IS NOT TRUE,
+            p_completed => CASE WHEN c.lease_conflated THEN (lease.partial IS NOT TRUE)::integer
+                WHEN lease.compacted THEN queen._count_messages(c.partition_id, lease.first_offset, lease.upto)
+                ELSE greatest(lease.upto - lease.first_offset + 1, 0) END,
+            p_conflated => CASE WHEN c.lease_conflated AND lease.partial IS NOT TRUE THEN lease.upto - lease.committed - 1 END
+        ) AS result, c.partition_id, lease.earlier, lease.upto,
+            lease.records AND lease.first_offset <= lease.upto
+                OR c.lease_conflated AND lease.partial IS NOT TRUE AND lease.first_offset < lease.upto AS has_outcome,
+            lease.partial IS NOT TRUE AND queen._is_long_lease(c.lease_acquired_at, clock_timestamp()) AS was_long
     LOOP
-        v_rows := array_append(v_rows, r_done.result);
+        v_completions := array_append(v_completions, r_done.result);
         IF r_done.was_long THEN
             v_long_ids := array_append(v_long_ids, r_done.partition_id);
             v_long_groups := array_append(v_long_groups, r_done.consumer_group);
@@ -98,5 +102,5 @@ BEGIN
     IF v_long_ids IS NOT NULL THEN
         PERFORM queen._record_lease_changes(v_long_ids, v_long_groups);
     END IF;
-    RETURN v_rows;
+    RETURN v_completions;
 END $$;

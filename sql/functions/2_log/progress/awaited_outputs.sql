@@ -46,18 +46,18 @@ BEGIN
         SELECT q.tenant_id INTO v_tenant FROM queen.queues q
         WHERE q.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = p_partition_id)
           AND (q.tenant_id <> p_tenant_id) IS NOT TRUE AND (
-            SELECT bool_or(d.definition ? 'jobs' AND queen._definition_group(d.definition) = p_group)
-            FROM queen.task_definitions d WHERE d.tenant_id = q.tenant_id AND d.queue = q.name);
+            SELECT bool_or(live.definition ? 'jobs' AND queen._definition_group(live.definition) = p_group)
+            FROM queen.task_definitions live WHERE live.tenant_id = q.tenant_id AND live.queue = q.name);
     END IF;
     IF v_tenant IS NOT NULL THEN
         -- The row outlasts the default retention of its job, so that a lost result is reported for as long.
-        PERFORM queen._kv_put(v_tenant, 'regent.jobs', queen._awaited_key(p_partition_id, j.at, p_group),
-            d.delivery || queen._reservation(p_lease_id, d.expires_at, v_now), v_now + interval '168 hours', p_expect => NULL,
-                p_now => v_now)
-        FROM generate_series(v_first, v_last) j (at), queen._live_delivery(p_partition_id, p_group, j.at, p_lease_id, v_now) d
+        PERFORM queen._kv_put(v_tenant, 'regent.jobs', queen._awaited_key(p_partition_id, job.at, p_group),
+            live.delivery || queen._reservation(p_lease_id, live.expires_at, v_now), v_now + interval '168 hours',
+            p_expect => NULL, p_now => v_now)
+        FROM generate_series(v_first, v_last) job (at), queen._live_delivery(p_partition_id, p_group, job.at, p_lease_id, v_now) live
         WHERE (
             SELECT k.updated_at >= v_leased_at FROM queen.kv k
-            WHERE k.tenant_id = v_tenant AND k.namespace = 'regent.jobs' AND k.key = queen._output_key(p_partition_id, j.at, p_group)
+            WHERE k.tenant_id = v_tenant AND k.namespace = 'regent.jobs' AND k.key = queen._output_key(p_partition_id, job.at, p_group)
         ) IS NOT TRUE;
     END IF;
 END $$;

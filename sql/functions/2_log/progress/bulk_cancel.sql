@@ -13,58 +13,58 @@ CREATE OR REPLACE FUNCTION queen._cancel_runs(p_runs queen._job_run[]) RETURNS q
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_first queen._job_run := p_runs[1];
-    v_leading integer := (SELECT count(*) FROM unnest(p_runs) u WHERE u.partition_id = r_first.partition_id);
+    v_leading integer := (SELECT count(*) FROM unnest(p_runs) run WHERE run.partition_id = r_first.partition_id);
     v_at timestamptz := clock_timestamp();
     v_finished bigint;
     v_has_hook boolean := (SELECT queen._has_hook(q, '.on_cancel') FROM queen.queues q WHERE q.id = r_first.queue_id);
     v_deferred int8multirange;
     v_item integer;
-    r queen._job_changes;
+    r_changes queen._job_changes;
 BEGIN
     PERFORM pg_advisory_xact_lock_shared(queen._cancellation_lock(r_first.queue_id));
     PERFORM nextval('queen.cancellation_count');
     -- Step after step needs the cursor of a large partition, so its rows are written before that is locked.
     PERFORM queen._store_cancellations(p_runs[:v_leading], v_at);
-    r.runs := queen._hold_deliveries(p_runs);
-    p_runs := p_runs[:r.runs];
+    r_changes.runs := queen._hold_deliveries(p_runs);
+    p_runs := p_runs[:r_changes.runs];
     PERFORM queen._store_cancellations(p_runs[v_leading + 1:], v_at);
 
     -- A job that has finished since it was selected keeps its state.
     DELETE FROM queen.log_cancellations d WHERE d.ctid = ANY (ARRAY(
-        SELECT k.ctid FROM unnest(p_runs) u
+        SELECT k.ctid FROM unnest(p_runs) run
         CROSS JOIN LATERAL (
             SELECT x.committed FROM queen.log_consumers x
-            WHERE x.partition_id = u.partition_id AND x.consumer_group = u.consumer_group OFFSET 0) c
+            WHERE x.partition_id = run.partition_id AND x.consumer_group = run.consumer_group OFFSET 0) c
         CROSS JOIN LATERAL (
             SELECT x.ctid FROM queen.log_cancellations x
-            WHERE x.partition_id = u.partition_id AND x."offset" BETWEEN lower(u.offsets) AND least(upper(u.offsets) - 1, c.committed)
-              AND x."offset" <@ u.offsets AND x.consumer_group = u.consumer_group AND x.canceled_at = v_at AND (
+            WHERE x.partition_id = run.partition_id AND x."offset" BETWEEN lower(run.offsets) AND least(upper(run.offsets) - 1, c.committed)
+              AND x."offset" <@ run.offsets AND x.consumer_group = run.consumer_group AND x.canceled_at = v_at AND (
                 SELECT true FROM queen.log_open_messages m
-                WHERE m.partition_id = u.partition_id AND m.consumer_group = u.consumer_group AND m."offset" = x."offset") IS NULL
+                WHERE m.partition_id = run.partition_id AND m.consumer_group = run.consumer_group AND m."offset" = x."offset") IS NULL
             OFFSET 0) k));
     GET DIAGNOSTICS v_finished = ROW_COUNT;
-    r.changed := (SELECT sum(u.jobs) FROM unnest(p_runs) u) - v_finished;
-    r.canceling := 0;
-    PERFORM queen._request_cancel_hooks(u.queue_id, u.partition_id, coalesce(u.consumer_group, ''), u.offsets * (
+    r_changes.changed := (SELECT sum(run.jobs) FROM unnest(p_runs) run) - v_finished;
+    r_changes.canceling := 0;
+    PERFORM queen._request_cancel_hooks(run.queue_id, run.partition_id, coalesce(run.consumer_group, ''), run.offsets * (
         SELECT coalesce(range_agg(queen._just(x."offset")), '{}') FROM queen.log_cancellations x
-        WHERE x.partition_id = u.partition_id AND x."offset" >= lower(u.offsets) AND x."offset" < upper(u.offsets)
+        WHERE x.partition_id = run.partition_id AND x."offset" >= lower(run.offsets) AND x."offset" < upper(run.offsets)
           AND x.canceled_at = v_at), v_at)
-    FROM unnest(p_runs) u
-    WHERE v_has_hook OR (SELECT true FROM queen._watchers(u.partition_id, lower(u.offsets), upper(u.offsets) - 1) LIMIT 1);
+    FROM unnest(p_runs) run
+    WHERE v_has_hook OR (SELECT true FROM queen._watchers(run.partition_id, lower(run.offsets), upper(run.offsets) - 1) LIMIT 1);
     -- A loop, because the jobs whose cancellation is deferred, also since an earlier one, leave their runs.
     FOR v_item, v_deferred IN
-        SELECT u.ordinality, range_agg(queen._just(k."offset")) FROM unnest(p_runs) WITH ORDINALITY u CROSS JOIN LATERAL (
+        SELECT run.ordinality, range_agg(queen._just(k."offset")) FROM unnest(p_runs) WITH ORDINALITY run CROSS JOIN LATERAL (
             SELECT x."offset" FROM queen.log_cancellations x
-            WHERE x.queue_id = u.queue_id AND x.partition_id = u.partition_id AND x.mode = 'deferred'
-              AND x."offset" >= lower(u.offsets) AND x."offset" < upper(u.offsets) AND x."offset" <@ u.offsets
-              AND x.consumer_group = u.consumer_group OFFSET 0) k
-        GROUP BY u.ordinality
+            WHERE x.queue_id = run.queue_id AND x.partition_id = run.partition_id AND x.mode = 'deferred'
+              AND x."offset" >= lower(run.offsets) AND x."offset" < upper(run.offsets) AND x."offset" <@ run.offsets
+              AND x.consumer_group = run.consumer_group OFFSET 0) k
+        GROUP BY run.ordinality
     LOOP
         p_runs[v_item].offsets := p_runs[v_item].offsets - v_deferred;
-        r.canceling := r.canceling + queen._count_offsets(v_deferred);
+        r_changes.canceling := r_changes.canceling + queen._count_offsets(v_deferred);
     END LOOP;
-    r.canceling := r.canceling + queen._finish_canceled(p_runs);
-    RETURN r;
+    r_changes.canceling := r_changes.canceling + queen._finish_canceled(p_runs);
+    RETURN r_changes;
 END $$;
 
 /*
@@ -76,14 +76,15 @@ LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     PERFORM set_config('regent.bulk_cancellation', 'on', true);
     INSERT INTO queen.log_cancellations (partition_id, "offset", queue_id, consumer_group, canceled_at)
-    SELECT u.partition_id, o.at, u.queue_id, coalesce(u.consumer_group, ''), p_at FROM unnest(p_runs) u, queen._each_offset(u.offsets) o
+    SELECT run.partition_id, o.at, run.queue_id, coalesce(run.consumer_group, ''), p_at
+    FROM unnest(p_runs) run, queen._each_offset(run.offsets) o
     ON CONFLICT DO NOTHING;
-    PERFORM queen._alert_watchers(u.partition_id, lower(u.offsets), upper(u.offsets) - 1) FROM unnest(p_runs) u;
+    PERFORM queen._alert_watchers(run.partition_id, lower(run.offsets), upper(run.offsets) - 1) FROM unnest(p_runs) run;
     WITH RECURSIVE origins (partition_id, at, consumer_group) AS (
-        SELECT x.origin_partition_id, x.origin_offset, x.consumer_group FROM unnest(p_runs) u CROSS JOIN LATERAL (
+        SELECT x.origin_partition_id, x.origin_offset, x.consumer_group FROM unnest(p_runs) run CROSS JOIN LATERAL (
             SELECT * FROM queen.log_redrives y
-            WHERE y.partition_id = u.partition_id AND y."offset" >= lower(u.offsets) AND y."offset" < upper(u.offsets)
-              AND y."offset" <@ u.offsets AND y.consumer_group = u.consumer_group OFFSET 0) x
+            WHERE y.partition_id = run.partition_id AND y."offset" >= lower(run.offsets) AND y."offset" < upper(run.offsets)
+              AND y."offset" <@ run.offsets AND y.consumer_group = run.consumer_group OFFSET 0) x
         UNION
         SELECT x.origin_partition_id, x.origin_offset, x.consumer_group FROM origins o CROSS JOIN LATERAL (
             SELECT * FROM queen.log_redrives y
@@ -112,14 +113,14 @@ DECLARE
     v_ids uuid[];
     v_leased bigint;
     v_run int8range;
-    c queen.log_consumers;
-    r record;
+    r_cursor queen.log_consumers;
+    r_partition record;
 BEGIN
     WITH open AS MATERIALIZED (
-        SELECT m.* FROM unnest(p_runs) u CROSS JOIN LATERAL (
+        SELECT m.* FROM unnest(p_runs) run CROSS JOIN LATERAL (
             SELECT x.ctid AS tid, x.lease_id IS NOT NULL AND x.due_at > v_now AS is_leased FROM queen.log_open_messages x
-            WHERE x.partition_id = u.partition_id AND x.consumer_group = v_group AND x."offset" >= lower(u.offsets)
-              AND x."offset" < upper(u.offsets) AND x."offset" <@ u.offsets OFFSET 0) m
+            WHERE x.partition_id = run.partition_id AND x.consumer_group = v_group AND x."offset" >= lower(run.offsets)
+              AND x."offset" < upper(run.offsets) AND x."offset" <@ run.offsets OFFSET 0) m
     ), dropped AS (
         DELETE FROM queen.log_open_messages d WHERE d.ctid = ANY (ARRAY(
             SELECT x.ctid FROM queen.log_open_messages x WHERE x.ctid = ANY (ARRAY(SELECT o.tid FROM open o WHERE NOT o.is_leased))
@@ -130,32 +131,35 @@ BEGIN
     INTO v_outcomes, v_leased FROM dropped d;
 
     -- A loop, because the functions of this folder change one cursor at a time.
-    FOR r IN
-        SELECT x.cursor, p.log_start, p.removed_frames > 0 OR (p.restricted_to > (x.cursor).committed) IS TRUE AS has_gaps, u.offsets
-        FROM (SELECT y.partition_id, range_agg(y.offsets) AS offsets FROM unnest(p_runs) y GROUP BY 1) u
+    FOR r_partition IN
+        SELECT x.cursor, p.log_start, p.removed_frames > 0 OR (p.restricted_to > (x.cursor).committed) IS TRUE AS has_gaps, run.offsets
+        FROM (SELECT y.partition_id, range_agg(y.offsets) AS offsets FROM unnest(p_runs) y GROUP BY 1) run
         CROSS JOIN LATERAL (SELECT y AS cursor FROM queen.log_consumers y
-            WHERE y.partition_id = u.partition_id AND y.consumer_group = v_group OFFSET 0) x
-        CROSS JOIN LATERAL (SELECT * FROM queen.log_partitions y WHERE y.id = u.partition_id OFFSET 0) p
+            WHERE y.partition_id = run.partition_id AND y.consumer_group = v_group OFFSET 0) x
+        CROSS JOIN LATERAL (SELECT * FROM queen.log_partitions y WHERE y.id = run.partition_id OFFSET 0) p
     LOOP
-        c := r.cursor;
-        v_ids := array_append(v_ids, c.partition_id);
-        r.offsets := r.offsets * queen._offsets(c.committed + 1, upper(r.offsets));
-        CONTINUE WHEN isempty(r.offsets);
-        IF c.lease_expires_at > v_now THEN
-            v_leased := v_leased + queen._count_offsets(r.offsets * queen._offsets(CASE WHEN c.lease_conflated THEN c.batch_end
-                ELSE 0 END, c.batch_end));
-        ELSIF r.has_gaps OR c.lease_conflated OR lower(r.offsets) <> greatest(c.committed + 1, r.log_start) THEN
-            PERFORM queen._pass_canceled(c, p_open_before => NULL);
+        r_cursor := r_partition.cursor;
+        v_ids := array_append(v_ids, r_cursor.partition_id);
+        r_partition.offsets := r_partition.offsets * queen._offsets(r_cursor.committed + 1, upper(r_partition.offsets));
+        CONTINUE WHEN isempty(r_partition.offsets);
+        IF r_cursor.lease_expires_at > v_now THEN
+            v_leased := v_leased + queen._count_offsets(r_partition.offsets
+                * queen._offsets(CASE WHEN r_cursor.lease_conflated THEN r_cursor.batch_end ELSE 0 END, r_cursor.batch_end));
+        ELSIF r_partition.has_gaps OR r_cursor.lease_conflated
+            OR lower(r_partition.offsets) <> greatest(r_cursor.committed + 1, r_partition.log_start) THEN
+            PERFORM queen._pass_canceled(r_cursor, p_open_before => NULL);
         ELSE
             -- This is what _pass_canceled would do, but with one outcome and without reading the messages.
-            v_run := int8range(lower(r.offsets), lower(queen._offsets(lower(r.offsets), upper(r.offsets)) - r.offsets));
-            v_outcomes := array_append(v_outcomes, queen._run_outcome(c, lower(v_run), upper(v_run) - 1, 'canceled'));
-            c.total_consumed := c.total_consumed + upper(v_run) - lower(v_run);
-            c.skipped := queen._unreported(c, r.log_start);
-            c := queen._after_offset(c, upper(v_run) - 1);
-            PERFORM queen._store_cursor(c);
-            IF queen._is_canceled(c.partition_id, v_group, upper(v_run)) OR queen._is_too_late(c.partition_id, v_group, upper(v_run), v_now) THEN
-                PERFORM queen._pass_canceled(c, p_open_before => NULL);
+            v_run := int8range(lower(r_partition.offsets),
+                lower(queen._offsets(lower(r_partition.offsets), upper(r_partition.offsets)) - r_partition.offsets));
+            v_outcomes := array_append(v_outcomes, queen._run_outcome(r_cursor, lower(v_run), upper(v_run) - 1, 'canceled'));
+            r_cursor.total_consumed := r_cursor.total_consumed + upper(v_run) - lower(v_run);
+            r_cursor.skipped := queen._unreported(r_cursor, r_partition.log_start);
+            r_cursor := queen._after_offset(r_cursor, upper(v_run) - 1);
+            PERFORM queen._store_cursor(r_cursor);
+            IF queen._is_canceled(r_cursor.partition_id, v_group, upper(v_run))
+                OR queen._is_too_late(r_cursor.partition_id, v_group, upper(v_run), v_now) THEN
+                PERFORM queen._pass_canceled(r_cursor, p_open_before => NULL);
             END IF;
         END IF;
     END LOOP;

@@ -26,22 +26,23 @@ END $$;
  *
  * Locks:     the cursors, with a wait of at most 200 ms; the open message and the dead letter, SKIP LOCKED.
  */
-CREATE OR REPLACE FUNCTION queen._apply_cancellation(r queen.log_cancellations) RETURNS void
+CREATE OR REPLACE FUNCTION queen._apply_cancellation(r_cancellation queen.log_cancellations) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    PERFORM queen._alert_watchers(r.partition_id, r."offset", r."offset");
-    IF NOT queen._try_cancellation(r) THEN
-        INSERT INTO queen.job_checks (partition_id, "offset", name) VALUES (r.partition_id, r."offset", 'locked_cursor');
+    PERFORM queen._alert_watchers(r_cancellation.partition_id, r_cancellation."offset", r_cancellation."offset");
+    IF NOT queen._try_cancellation(r_cancellation) THEN
+        INSERT INTO queen.job_checks (partition_id, "offset", name)
+        VALUES (r_cancellation.partition_id, r_cancellation."offset", 'locked_cursor');
     END IF;
 END $$;
 
 -- Repeats the cancellations of a message whose cursor was locked, and returns the next request, or NULL fields.
-CREATE OR REPLACE FUNCTION queen._check_locked_cursor(k queen.job_checks) RETURNS queen.job_checks
+CREATE OR REPLACE FUNCTION queen._check_locked_cursor(r_check queen.job_checks) RETURNS queen.job_checks
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     RETURN CASE WHEN NOT (
         SELECT bool_and(queen._try_cancellation(x)) FROM queen.log_cancellations x
-        WHERE x.partition_id = k.partition_id AND x."offset" = k."offset") THEN k END;
+        WHERE x.partition_id = r_check.partition_id AND x."offset" = r_check."offset") THEN r_check END;
 END $$;
 
 /*
@@ -51,28 +52,30 @@ END $$;
  *
  * Locks:     the cursors, with a wait of at most 200 ms; the open message and the dead letter, SKIP LOCKED.
  */
-CREATE OR REPLACE FUNCTION queen._try_cancellation(r queen.log_cancellations) RETURNS boolean
+CREATE OR REPLACE FUNCTION queen._try_cancellation(r_cancellation queen.log_cancellations) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    c queen.log_consumers;
+    r_cursor queen.log_consumers;
     r_delivery queen.log_consumers;
     v_done boolean := true;
 BEGIN
-    FOR c IN
+    FOR r_cursor IN
         SELECT * FROM queen.log_consumers x
-        WHERE x.partition_id = r.partition_id AND queen._matches_group(x.consumer_group, nullif(r.consumer_group, ''))
+        WHERE x.partition_id = r_cancellation.partition_id
+          AND queen._matches_group(x.consumer_group, nullif(r_cancellation.consumer_group, ''))
     LOOP
-        r_delivery := queen._cursor_at(c, r."offset");
-        IF r."offset" <= r_delivery.batch_end OR r_delivery.retry_at > clock_timestamp() THEN
-            v_done := queen._await_cursor(r.partition_id, c.consumer_group) AND v_done;
+        r_delivery := queen._cursor_at(r_cursor, r_cancellation."offset");
+        IF r_cancellation."offset" <= r_delivery.batch_end OR r_delivery.retry_at > clock_timestamp() THEN
+            v_done := queen._await_cursor(r_cancellation.partition_id, r_cursor.consumer_group) AND v_done;
         END IF;
-        PERFORM queen._settle_canceled(r.partition_id, c.consumer_group, r."offset");
+        PERFORM queen._settle_canceled(r_cancellation.partition_id, r_cursor.consumer_group, r_cancellation."offset");
         -- The messages that it has replaced still need the dead letter.
         DELETE FROM queen.log_dlq d WHERE d.ctid = ANY (ARRAY(
             SELECT x.ctid FROM queen.log_dlq x
-            WHERE x.partition_id = r.partition_id AND x."offset" = r."offset" AND x.consumer_group = c.consumer_group
-              AND x.failed_at >= r.canceled_at
-              AND (SELECT o.replaced_by FROM queen._outcome_at(r.partition_id, c.consumer_group, r."offset") o) IS NULL
+            WHERE x.partition_id = r_cancellation.partition_id AND x."offset" = r_cancellation."offset"
+              AND x.consumer_group = r_cursor.consumer_group AND x.failed_at >= r_cancellation.canceled_at
+              AND (SELECT o.replaced_by
+                   FROM queen._outcome_at(r_cancellation.partition_id, r_cursor.consumer_group, r_cancellation."offset") o) IS NULL
             FOR UPDATE SKIP LOCKED));
     END LOOP;
     RETURN v_done;
@@ -89,12 +92,12 @@ DECLARE
     r_message queen.log_open_messages;
     v_passed boolean;
 BEGIN
-    SELECT queen._pass_canceled(x, p_open_before => NULL) INTO v_passed
+    SELECT queen._pass_canceled(locked.cursor, p_open_before => NULL) INTO v_passed
     FROM (
-        SELECT y FROM queen.log_consumers y
-        WHERE y.partition_id = p_partition_id AND y.consumer_group = p_group AND y.committed < p_offset
-          AND (y.lease_expires_at > clock_timestamp()) IS NOT TRUE
-        FOR UPDATE SKIP LOCKED) l (x);
+        SELECT c FROM queen.log_consumers c
+        WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group AND c.committed < p_offset
+          AND (c.lease_expires_at > clock_timestamp()) IS NOT TRUE
+        FOR UPDATE SKIP LOCKED) locked (cursor);
     SELECT * INTO r_message FROM queen.log_open_messages m
     WHERE m.partition_id = p_partition_id AND m.consumer_group = p_group AND m."offset" = p_offset
       AND (m.lease_id IS NULL OR m.due_at <= clock_timestamp())
@@ -130,16 +133,16 @@ EXCEPTION WHEN lock_not_available OR deadlock_detected THEN
 END $$;
 
 -- Finishes an open message that is canceled or has expired, or postpones it if its end is deferred. The caller holds its row.
-CREATE OR REPLACE FUNCTION queen._drop_open_message(r queen.log_open_messages) RETURNS void
+CREATE OR REPLACE FUNCTION queen._drop_open_message(r_message queen.log_open_messages) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    IF queen._is_deferred(r.partition_id, r.consumer_group, r."offset") THEN
-        PERFORM queen._postpone_canceled(r);
+    IF queen._is_deferred(r_message.partition_id, r_message.consumer_group, r_message."offset") THEN
+        PERFORM queen._postpone_canceled(r_message);
         RETURN;
     END IF;
-    PERFORM queen._record_outcomes(ARRAY[queen._message_outcome(r, 'canceled')]);
+    PERFORM queen._record_outcomes(ARRAY[queen._message_outcome(r_message, 'canceled')]);
     DELETE FROM queen.log_open_messages m
-    WHERE m.partition_id = r.partition_id AND m.consumer_group = r.consumer_group AND m."offset" = r."offset";
+    WHERE m.partition_id = r_message.partition_id AND m.consumer_group = r_message.consumer_group AND m."offset" = r_message."offset";
 END $$;
 
 /*
@@ -150,46 +153,50 @@ END $$;
  * Locks:     the caller holds the cursor, which has no live lease.
  * Bounds:    10,000 messages.
  */
-CREATE OR REPLACE FUNCTION queen._pass_canceled(c queen.log_consumers, p_open_before timestamptz) RETURNS boolean
+CREATE OR REPLACE FUNCTION queen._pass_canceled(r_cursor queen.log_consumers, p_open_before timestamptz) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_log_start bigint := (SELECT p.log_start FROM queen.log_partitions p WHERE p.id = c.partition_id);
-    r record;
+    v_log_start bigint := (SELECT p.log_start FROM queen.log_partitions p WHERE p.id = r_cursor.partition_id);
+    r_message record;
     v_last bigint;
     v_outcomes queen._job_outcome[];
-    v_mode text;
-    v_stops boolean := false;
+    v_mode text; -- that of the message's cancellation, or NULL if it has none
+    v_stops_at_deferred boolean := false;
 BEGIN
-    c.retry_at := CASE WHEN c.lease_conflated THEN c.retry_at END; -- see _after_offset
-    FOR r IN SELECT * FROM queen._message_offsets(c.partition_id, c.consumer_group, greatest(c.committed + 1, v_log_start), 10000) LOOP
-        v_mode := queen._cancellation_mode(c.partition_id, c.consumer_group, r.at);
-        IF v_mode IS NULL AND queen._expiry_of(c.partition_id, r.at) <= clock_timestamp()
-           AND NOT r.at <@ queen._started(c.attempt_offset, c.attempt_end, c.attempt_count)
-           AND NOT queen._ignores_expiry(c.partition_id, c.consumer_group) THEN
-            v_mode := CASE WHEN v_last IS NULL AND c.attempt_offset IS NOT NULL
-                THEN queen._defer_expired(c.partition_id, c.consumer_group, r.at) ELSE 'final' END;
+    r_cursor.retry_at := CASE WHEN r_cursor.lease_conflated THEN r_cursor.retry_at END; -- see _after_offset
+    FOR r_message IN
+        SELECT *
+        FROM queen._message_offsets(r_cursor.partition_id, r_cursor.consumer_group, greatest(r_cursor.committed + 1, v_log_start), 10000)
+    LOOP
+        v_mode := queen._cancellation_mode(r_cursor.partition_id, r_cursor.consumer_group, r_message.at);
+        IF v_mode IS NULL AND queen._expiry_of(r_cursor.partition_id, r_message.at) <= clock_timestamp()
+           AND NOT r_message.at <@ queen._started(r_cursor.attempt_offset, r_cursor.attempt_end, r_cursor.attempt_count)
+           AND NOT queen._ignores_expiry(r_cursor.partition_id, r_cursor.consumer_group) THEN
+            v_mode := CASE WHEN v_last IS NULL AND r_cursor.attempt_offset IS NOT NULL
+                THEN queen._defer_expired(r_cursor.partition_id, r_cursor.consumer_group, r_message.at) ELSE 'final' END;
             EXIT WHEN v_mode = 'undecided';
         END IF;
         IF v_mode = 'deferred' THEN
-            v_stops := NOT queen._is_unordered(c.partition_id, c.consumer_group);
-            EXIT WHEN v_stops;
-            c.next_due := least(c.next_due, queen._store_open_message(queen._postponed_cursor(c), r.at));
+            v_stops_at_deferred := NOT queen._is_unordered(r_cursor.partition_id, r_cursor.consumer_group);
+            EXIT WHEN v_stops_at_deferred;
+            r_cursor.next_due := least(r_cursor.next_due, queen._store_open_message(queen._postponed_cursor(r_cursor), r_message.at));
         ELSIF v_mode IS NOT NULL THEN
-            v_outcomes := array_append(v_outcomes, queen._run_outcome(c, r.at, r.at, 'canceled'));
-        ELSIF r.created_at <= p_open_before AND queen._is_held(queen._message_lock(c.partition_id, r.at)) THEN
-            c.next_due := least(c.next_due, queen._store_open_message(c, r.at));
+            v_outcomes := array_append(v_outcomes, queen._run_outcome(r_cursor, r_message.at, r_message.at, 'canceled'));
+        ELSIF r_message.created_at <= p_open_before AND queen._is_held(queen._message_lock(r_cursor.partition_id, r_message.at)) THEN
+            r_cursor.next_due := least(r_cursor.next_due, queen._store_open_message(r_cursor, r_message.at));
         ELSE
             EXIT;
         END IF;
-        v_last := r.at;
-        c.total_consumed := c.total_consumed + 1;
+        v_last := r_message.at;
+        r_cursor.total_consumed := r_cursor.total_consumed + 1;
     END LOOP;
     IF v_last IS NOT NULL THEN
-        c.skipped := queen._unreported(c, v_log_start);
-        c := queen._after_offset(c, v_last);
-    ELSIF NOT v_stops THEN
+        r_cursor.skipped := queen._unreported(r_cursor, v_log_start);
+        r_cursor := queen._after_offset(r_cursor, v_last);
+    ELSIF NOT v_stops_at_deferred THEN
         RETURN false;
     END IF;
-    PERFORM queen._record_outcomes(v_outcomes), queen._store_cursor(CASE WHEN v_stops THEN queen._postponed_cursor(c) ELSE c END);
+    PERFORM queen._record_outcomes(v_outcomes),
+        queen._store_cursor(CASE WHEN v_stops_at_deferred THEN queen._postponed_cursor(r_cursor) ELSE r_cursor END);
     RETURN true;
 END $$;

@@ -24,7 +24,7 @@ $$;
 -- Reports whether another transaction, which has not ended, may have canceled a message for any group.
 CREATE OR REPLACE FUNCTION queen._is_being_canceled(p_queue_id uuid, p_partition_id uuid, p_offset bigint) RETURNS boolean
 LANGUAGE sql VOLATILE AS $$
-    SELECT queen._is_held(queen._message_lock(p_partition_id, p_offset)) OR queen._is_held(queen._message_lock(p_queue_id, -1))
+    SELECT queen._is_held(queen._message_lock(p_partition_id, p_offset)) OR queen._is_held(queen._all_messages_lock(p_queue_id))
 $$;
 
 -- Reports whether a message of a partition above p_committed may be canceled.
@@ -78,7 +78,7 @@ BEGIN
     PERFORM set_config('regent.cancellations', (v_count + 1)::text, true), queen._count_lock(64); -- see _new_pop
     PERFORM pg_advisory_xact_lock_shared(queen._cancellation_lock(p_queue_id));
     PERFORM pg_advisory_xact_lock(CASE WHEN v_count < 100 THEN queen._message_lock(p_partition_id, p_offset)
-        ELSE queen._message_lock(p_queue_id, -1) END);
+        ELSE queen._all_messages_lock(p_queue_id) END);
     PERFORM nextval('queen.cancellation_count');
     BEGIN
         PERFORM pg_advisory_xact_lock(queen._first_delivery_lock(q.id)),

@@ -16,7 +16,7 @@ DECLARE
     v_now timestamptz;
     v_until timestamptz;
     r_jobs record;
-    r_end record;
+    r_partition record;
     v_first bigint;
     v_last bigint;
     v_stamp timestamptz;
@@ -29,19 +29,20 @@ DECLARE
     v_lease text;
 BEGIN
     -- Lock the arrivals and the partition.
-    SELECT count(*)::integer AS frames, array_agg(a.ctid) AS tids, array_agg(a.id::text) AS ids, array_agg(a.payload) AS payloads,
-        CASE WHEN count(a.headers) > 0 THEN array_agg(a.headers) END AS headers,
-        sum(36 + octet_length(a.payload) + coalesce(octet_length(a.headers), 0)) AS bytes,
-        min(a.id::text COLLATE "C") AS lowest, max(a.id::text COLLATE "C") AS highest,
-        tstzrange(min(a.enqueued_at), max(a.enqueued_at), '[]') AS enqueued,
-        max(a.priority_base + num_nonnulls(a.key, a.canceled_at, a.signal_hash)) = 0 AS are_plain
+    SELECT count(*)::integer AS frames, array_agg(arrived.ctid) AS tids, array_agg(arrived.id::text) AS ids,
+        array_agg(arrived.payload) AS payloads,
+        CASE WHEN count(arrived.headers) > 0 THEN array_agg(arrived.headers) END AS headers,
+        sum(36 + octet_length(arrived.payload) + coalesce(octet_length(arrived.headers), 0)) AS bytes,
+        min(arrived.id::text COLLATE "C") AS lowest, max(arrived.id::text COLLATE "C") AS highest,
+        tstzrange(min(arrived.enqueued_at), max(arrived.enqueued_at), '[]') AS enqueued,
+        max(arrived.priority_base + num_nonnulls(arrived.key, arrived.canceled_at, arrived.signal_hash)) = 0 AS are_plain
     INTO r_jobs
     FROM (
-        SELECT free.* FROM unnest(queen._possible_positions()) r (positions) CROSS JOIN LATERAL (
+        SELECT free.* FROM unnest(queen._possible_positions()) possible (positions) CROSS JOIN LATERAL (
             SELECT x.ctid, x.* FROM queen.arrivals x
-            WHERE x.queue_id = r_pop.queue_id AND x.position >= lower(r.positions) AND x.position < upper(r.positions)
+            WHERE x.queue_id = r_pop.queue_id AND x.position >= lower(possible.positions) AND x.position < upper(possible.positions)
             ORDER BY x.position FOR UPDATE SKIP LOCKED) free
-        LIMIT v_max_jobs + 1) a;
+        LIMIT v_max_jobs + 1) arrived;
     IF r_jobs.frames = 0 THEN
         PERFORM queen._touch_group(r_pop.queue_id, r_pop.consumer_group, r_pop.lease_seconds);
         RETURN '{}';
@@ -51,28 +52,31 @@ BEGIN
     SELECT p.id, p.name, p.log_start, p.txns_start, p.last_offset, p.last_stamp, p.last_cum,
         CASE WHEN NOT p.settled AND p.oldest_live_at IS NOT NULL AND p.oldest_txn_at IS NOT NULL THEN p.last_write_at END AS written_at,
         NULL::text COLLATE "C" AS highest
-    INTO r_end FROM queen.log_partitions p WHERE p.queue_id = r_pop.queue_id AND queen._is_pooled(p.name, 0)
+    INTO r_partition FROM queen.log_partitions p WHERE p.queue_id = r_pop.queue_id AND queen._is_pooled(p.name, 0)
     ORDER BY p.name LIMIT 1 FOR NO KEY UPDATE SKIP LOCKED;
     IF NOT FOUND THEN
         RETURN NULL;
     END IF;
 
-    -- Find its end, and move the cursor if it is there.
-    SELECT greatest(r_end.last_offset, s.end_offset) + 1, greatest(r_end.last_stamp, s.created_at), s.cum_bytes + r_jobs.bytes, (
-        SELECT t.high FROM queen.log_txns t WHERE t.partition_id = r_end.id AND t.base_offset = s.base_offset AND t.base_offset >= r_end.txns_start)
-    INTO v_first, r_end.last_stamp, r_end.last_cum, r_end.highest FROM queen.log_segments s
-    WHERE s.partition_id = r_end.id AND s.base_offset >= r_end.log_start ORDER BY s.base_offset DESC LIMIT 1;
+    -- Find the partition's end, and move the cursor if it is there.
+    SELECT greatest(r_partition.last_offset, s.end_offset) + 1, greatest(r_partition.last_stamp, s.created_at),
+        s.cum_bytes + r_jobs.bytes, (
+        SELECT t.high FROM queen.log_txns t
+        WHERE t.partition_id = r_partition.id AND t.base_offset = s.base_offset AND t.base_offset >= r_partition.txns_start)
+    INTO v_first, r_partition.last_stamp, r_partition.last_cum, r_partition.highest FROM queen.log_segments s
+    WHERE s.partition_id = r_partition.id AND s.base_offset >= r_partition.log_start ORDER BY s.base_offset DESC LIMIT 1;
     v_now := clock_timestamp();
     v_until := v_now + r_pop.lease_seconds * interval '1 second';
-    v_stamp := greatest(v_now, now(), queen._clock_floor(), r_end.last_stamp + interval '1 microsecond');
+    v_stamp := greatest(v_now, now(), queen._clock_floor(), r_partition.last_stamp + interval '1 microsecond');
     v_last := v_first + r_jobs.frames - 1;
     UPDATE queen.log_consumers c
     SET committed = v_last, total_consumed = c.total_consumed + r_jobs.frames, claimed_at = v_now, lease_acquired_at = v_now,
         next_due = least(c.next_due, v_until)
     WHERE c.ctid = (
         SELECT x.ctid FROM queen.log_consumers x
-        WHERE x.partition_id = r_end.id AND x.consumer_group = r_pop.consumer_group AND x.committed = v_first - 1 AND queen._is_clean(x, v_now)
-          AND r_end.highest IS NOT NULL AND r_jobs.enqueued <@ queen._prompt_arrivals(v_stamp)
+        WHERE x.partition_id = r_partition.id AND x.consumer_group = r_pop.consumer_group AND x.committed = v_first - 1
+          AND queen._is_clean(x, v_now)
+          AND r_partition.highest IS NOT NULL AND r_jobs.enqueued <@ queen._prompt_arrivals(v_stamp)
           AND NOT EXISTS (SELECT FROM queen.clock_marks m WHERE m.marked_at > v_stamp)
         FOR UPDATE SKIP LOCKED)
     RETURNING c.next_due INTO v_next_due;
@@ -81,40 +85,43 @@ BEGIN
     END IF;
 
     -- Store the segment and its ids.
-    v_seed := queen._id_seed(r_end.id);
+    v_seed := queen._id_seed(r_partition.id);
     FOREACH v_id IN ARRAY r_jobs.ids LOOP
         v_hashes := array_append(v_hashes, hashtextextended(v_id, v_seed));
     END LOOP;
-    IF r_jobs.lowest <= r_end.highest THEN
+    IF r_jobs.lowest <= r_partition.highest THEN
         INSERT INTO queen.log_hashes (partition_id, hash, "offset")
-        SELECT r_end.id, unnest(v_hashes), generate_series(v_first, v_last)
-        FROM queen._next_range(r_end.id, r_end.txns_start, r_jobs.lowest) t WHERE t.lo <= r_jobs.highest;
+        SELECT r_partition.id, unnest(v_hashes), generate_series(v_first, v_last)
+        FROM queen._next_range(r_partition.id, r_partition.txns_start, r_jobs.lowest) t WHERE t.lo <= r_jobs.highest;
         v_out_of_order := FOUND;
     END IF;
     v_id_base := queen._id_base(v_stamp, queen._draw_nonce());
     INSERT INTO queen.log_segments (partition_id, base_offset, end_offset, created_at, id_base, frames, bytes, orig_bytes, cum_bytes,
         payloads, transaction_ids, headers)
-    VALUES (r_end.id, v_first, v_last, v_stamp, v_id_base, r_jobs.frames, r_jobs.bytes, r_jobs.bytes, r_end.last_cum,
+    VALUES (r_partition.id, v_first, v_last, v_stamp, v_id_base, r_jobs.frames, r_jobs.bytes, r_jobs.bytes, r_partition.last_cum,
         r_jobs.payloads, r_jobs.ids, r_jobs.headers);
     INSERT INTO queen.log_txns (partition_id, base_offset, end_offset, created_at, hashes, lo, hi, high, out_of_order)
-    VALUES (r_end.id, v_first, v_last, v_stamp, v_hashes, r_jobs.lowest, r_jobs.highest, greatest(r_end.highest, r_jobs.highest), v_out_of_order);
+    VALUES (r_partition.id, v_first, v_last, v_stamp, v_hashes, r_jobs.lowest, r_jobs.highest,
+        greatest(r_partition.highest, r_jobs.highest), v_out_of_order);
     DELETE FROM queen.arrivals a WHERE a.ctid = ANY (r_jobs.tids);
-    IF r_end.written_at IS NULL OR v_stamp - r_end.written_at > interval '1 second' THEN
-        PERFORM queen._record_head(r_end.id, v_last, v_stamp, r_end.last_cum);
+    IF r_partition.written_at IS NULL OR v_stamp - r_partition.written_at > interval '1 second' THEN
+        PERFORM queen._record_head(r_partition.id, v_last, v_stamp, r_partition.last_cum);
     END IF;
     IF queen._is_announcing() THEN
         PERFORM queen._announce_change();
     END IF;
 
     -- Lease the jobs.
-    v_lease := queen._draw_open_lease_id(r_end.id, v_first, 1);
-    INSERT INTO queen.log_open_messages (partition_id, consumer_group, "offset", lease_id, due_at, leased_at, lease_ahead, lease_shared, worker_name)
-    SELECT r_end.id, r_pop.consumer_group, m.at, queen._message_lease(v_lease, m.at), v_until, v_now, r_pop.lease_ahead IS TRUE, r_pop.lease_shared,
+    v_lease := queen._draw_open_lease_id(r_partition.id, v_first, 1);
+    INSERT INTO queen.log_open_messages (partition_id, consumer_group, "offset", lease_id, due_at, leased_at,
+        lease_ahead, lease_shared, worker_name)
+    SELECT r_partition.id, r_pop.consumer_group, m.at, queen._message_lease(v_lease, m.at), v_until, v_now,
+        r_pop.lease_ahead IS TRUE, r_pop.lease_shared,
         nullif(r_pop.workers[CASE WHEN cardinality(r_pop.workers) > 1 THEN m.at - v_first + 1 ELSE 1 END], '')
     FROM (SELECT generate_series(v_first, v_last) AS at) m;
     PERFORM queen._touch_group(r_pop.queue_id, r_pop.consumer_group, r_pop.lease_seconds);
-    RETURN ARRAY[ROW(r_end.id, r_end.name, v_last, NULL /* skipped */, v_lease, v_until, 1 /* delivery_attempt */, v_stamp, v_id_base,
-        v_first, NULL /* message_ids */, v_first, v_last, r_jobs.payloads, r_jobs.ids, NULL /* keys */, NULL /* trace_ids */,
+    RETURN ARRAY[ROW(r_partition.id, r_partition.name, v_last, NULL /* skipped */, v_lease, v_until, 1 /* delivery_attempt */, v_stamp,
+        v_id_base, v_first, NULL /* message_ids */, v_first, v_last, r_jobs.payloads, r_jobs.ids, NULL /* keys */, NULL /* trace_ids */,
         NULL /* producer_subs */, NULL /* offsets */, r_jobs.headers, NULL /* handling */, date_part('epoch', v_next_due - v_now),
         CASE WHEN r_pop.retry_limit <= 0 THEN v_last END, NULL /* journaled */)::queen.slice_row];
 END $$;

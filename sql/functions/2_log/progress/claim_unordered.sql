@@ -18,25 +18,26 @@ DECLARE
     v_slices queen.slice_row[];
     v_now timestamptz := clock_timestamp();
     v_until timestamptz := v_now + r_pop.lease_seconds * interval '1 second';
-    v_name text;
+    v_partition text;
     v_log_start bigint;
     v_irregular_to bigint; -- up to here, messages may be missing or for a single group
     v_head bigint;
-    v_tid tid;
+    v_cursor_tid tid;
     v_committed bigint;
     v_next_due timestamptz;
     v_lease text;
     v_worker text := r_pop.workers[1];
-    v_first bigint;
+    v_first bigint; -- the messages from v_first to v_last are leased
     v_last bigint;
     v_offset bigint;
     v_end bigint;
-    v_lo integer; -- the elements v_lo to v_hi of a segment's arrays have the offsets v_offset to v_end
-    v_hi integer;
+    v_low integer; -- the elements v_low to v_high of a segment's arrays have the offsets v_offset to v_end
+    v_high integer;
     v_payloads text[];
 BEGIN
+    -- Read the partition, and lock the cursor.
     SELECT p.name, p.log_start, greatest(p.restricted_to, p.last_gap), p.last_offset
-    INTO v_name, v_log_start, v_irregular_to, v_head
+    INTO v_partition, v_log_start, v_irregular_to, v_head
     FROM queen.log_partitions p
     -- IS TRUE rules out the indexes on queue_id.
     WHERE p.id = p_id AND (p.queue_id = r_pop.queue_id) IS TRUE AND (p.removed_frames = 0 OR p.last_gap IS NOT NULL);
@@ -44,7 +45,7 @@ BEGIN
     SELECT * INTO r_segment FROM queen.log_segments s
     WHERE s.partition_id = p_id AND s.base_offset >= greatest(v_head, v_log_start) ORDER BY s.base_offset DESC LIMIT 1;
     v_head := coalesce(r_segment.end_offset, v_head);
-    SELECT c.ctid, c.committed, least(c.next_due, v_until) INTO v_tid, v_committed, v_next_due
+    SELECT c.ctid, c.committed, least(c.next_due, v_until) INTO v_cursor_tid, v_committed, v_next_due
     FROM queen.log_consumers c
     WHERE c.partition_id = p_id AND c.consumer_group = r_pop.consumer_group AND queen._is_clean(c, v_now)
       AND c.committed < v_head AND (c.claimed_at >= p_listed_at) IS NOT TRUE
@@ -52,6 +53,8 @@ BEGIN
     IF NOT FOUND THEN
         RETURN CASE WHEN queen._has_nothing_due(p_id, r_pop.consumer_group, v_head, v_now) THEN '{}'::queen.slice_row[] END;
     END IF;
+
+    -- Decide how many messages to take, or decline.
     v_first := v_committed + 1;
     v_last := v_first;
     IF v_head > v_first THEN
@@ -68,6 +71,7 @@ BEGIN
         RETURN NULL;
     END IF;
 
+    -- Read them.
     v_lease := queen._draw_open_lease_id(p_id, v_first, 1);
     v_end := v_last;
     LOOP -- backward, because the newest segment has been read
@@ -76,31 +80,32 @@ BEGIN
             WHERE s.partition_id = p_id AND s.base_offset BETWEEN v_log_start AND v_end ORDER BY s.base_offset DESC LIMIT 1;
         END IF;
         v_offset := greatest(v_first, r_segment.base_offset);
-        v_lo := v_offset - r_segment.base_offset + 1;
-        v_hi := v_end - r_segment.base_offset + 1;
-        v_payloads := r_segment.payloads[v_lo : v_hi];
+        v_low := v_offset - r_segment.base_offset + 1;
+        v_high := v_end - r_segment.base_offset + 1;
+        v_payloads := r_segment.payloads[v_low : v_high];
         IF r_segment.offsets IS NOT NULL OR r_segment.only_group IS NOT NULL OR r_segment.end_offset < v_end OR v_payloads[1] IS NULL THEN
             RETURN NULL;
         ELSIF v_last > v_first THEN
             -- Segments of up to 1 MiB cannot reach the size limit of _deliver.
-            IF r_segment.bytes > 1048576 OR queen._is_damaged(v_payloads, p_offsets => NULL, p_span => v_hi - v_lo + 1) THEN
+            IF r_segment.bytes > 1048576 OR queen._is_damaged(v_payloads, p_offsets => NULL, p_span => v_high - v_low + 1) THEN
                 RETURN NULL;
             END IF;
         END IF;
-        v_slices := array_prepend(ROW(p_id, v_name, v_head, NULL /* skipped */, v_lease, v_until, 1 /* delivery_attempt */,
+        v_slices := array_prepend(ROW(p_id, v_partition, v_head, NULL /* skipped */, v_lease, v_until, 1 /* delivery_attempt */,
             r_segment.created_at, r_segment.id_base, r_segment.base_offset, r_segment.message_ids, v_offset, v_end, v_payloads,
-            r_segment.transaction_ids[v_lo : v_hi], r_segment.keys[v_lo : v_hi], r_segment.trace_ids[v_lo : v_hi],
-            r_segment.producer_subs[v_lo : v_hi], r_segment.offsets, r_segment.headers[v_lo : v_hi], NULL /* handling */,
+            r_segment.transaction_ids[v_low : v_high], r_segment.keys[v_low : v_high], r_segment.trace_ids[v_low : v_high],
+            r_segment.producer_subs[v_low : v_high], r_segment.offsets, r_segment.headers[v_low : v_high], NULL /* handling */,
             date_part('epoch', v_next_due - v_now), CASE WHEN r_pop.retry_limit <= 0 THEN v_last END, NULL /* journaled */
         )::queen.slice_row, v_slices);
         EXIT WHEN v_offset = v_first;
         v_end := v_offset - 1;
     END LOOP;
 
+    -- Move the cursor past them, and give each an open row with its lease. v_offset is v_first again.
     UPDATE queen.log_consumers c
     SET committed = v_last, total_consumed = c.total_consumed + v_last - v_committed, claimed_at = v_now,
         lease_acquired_at = v_now, next_due = v_next_due
-    WHERE c.ctid = v_tid;
+    WHERE c.ctid = v_cursor_tid;
     LOOP -- for so few rows, this is cheaper than one statement
         INSERT INTO queen.log_open_messages (partition_id, consumer_group, "offset", lease_id, due_at, leased_at,
             lease_ahead, lease_shared, worker_name)

@@ -13,7 +13,7 @@ CREATE OR REPLACE FUNCTION queen._file_dead_letter(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_segment queen.log_segments;
-    v_pos integer;
+    v_frame integer;
     v_payload text;
     r_letter queen.log_dlq;
     v_error text := coalesce(nullif(p_error, ''), 'Retries exhausted');
@@ -22,10 +22,10 @@ BEGIN
     WHERE s.partition_id = p_partition_id AND s.base_offset <= p_offset
     ORDER BY s.base_offset DESC
     LIMIT 1;
-    v_pos := CASE WHEN r_segment.end_offset >= p_offset THEN
+    v_frame := CASE WHEN r_segment.end_offset >= p_offset THEN
         CASE WHEN r_segment.offsets IS NULL THEN p_offset - r_segment.base_offset + 1
             ELSE array_position(r_segment.offsets, p_offset) END END;
-    v_payload := r_segment.payloads[v_pos];
+    v_payload := r_segment.payloads[v_frame];
     IF v_payload IS NULL THEN
         v_error := v_error || ' (the message was already deleted, its payload is lost)';
     END IF;
@@ -35,12 +35,12 @@ BEGIN
         p_partition_id, p_group, p_offset,
         CASE WHEN v_payload IS NULL THEN '00000000-0000-0000-0000-000000000000'
              ELSE queen._message_id(r_segment.id_base, r_segment.message_ids, p_offset - r_segment.base_offset) END,
-        coalesce(r_segment.transaction_ids[v_pos],
+        coalesce(r_segment.transaction_ids[v_frame],
                  CASE WHEN v_payload IS NOT NULL THEN queen._frame_id(r_segment.id_base,
                      p_offset - r_segment.base_offset)::text END,
                  p_transaction_id),
-        v_payload, v_error, p_retry_count, r_segment.keys[v_pos], r_segment.trace_ids[v_pos],
-        r_segment.producer_subs[v_pos], r_segment.headers[v_pos], p_stack, p_has_outcome,
+        v_payload, v_error, p_retry_count, r_segment.keys[v_frame], r_segment.trace_ids[v_frame],
+        r_segment.producer_subs[v_frame], r_segment.headers[v_frame], p_stack, p_has_outcome,
         (SELECT o.queue_id FROM queen._owner(p_partition_id) o))
     RETURNING * INTO r_letter;
     PERFORM queen._notify_failure(r_letter);

@@ -10,12 +10,16 @@ $$;
 
 -- Returns those offsets with a deferred cancellation that are canceling. A failure that did not know of the cancellation may have
 -- finished the message meanwhile, but only a completion ends the job before its hook.
-CREATE OR REPLACE FUNCTION queen._deferred_offsets(r_part queen.log_partitions, c queen.log_consumers, p_deferred int8multirange,
-    p_unfinished int8multirange) RETURNS int8multirange
+CREATE OR REPLACE FUNCTION queen._deferred_offsets(
+    r_partition queen.log_partitions,
+    r_cursor queen.log_consumers,
+    p_deferred int8multirange,
+    p_unfinished int8multirange
+) RETURNS int8multirange
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN p_deferred * p_unfinished + CASE WHEN p_deferred <@ p_unfinished THEN '{}' ELSE (
-        SELECT coalesce(range_agg(e.offsets), '{}') FROM queen._endings(r_part, c, p_deferred - p_unfinished, p_deferred) e
+        SELECT coalesce(range_agg(e.offsets), '{}') FROM queen._endings(r_partition, r_cursor, p_deferred - p_unfinished, p_deferred) e
         WHERE e.state = 'canceled') END;
 END $$;
 
@@ -73,23 +77,23 @@ BEGIN
 END $$;
 
 -- Postpones an open message whose cancellation is deferred. The caller holds its row, which has no live lease.
-CREATE OR REPLACE FUNCTION queen._postpone_canceled(r queen.log_open_messages) RETURNS void
+CREATE OR REPLACE FUNCTION queen._postpone_canceled(r_message queen.log_open_messages) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     UPDATE queen.log_open_messages m
     SET lease_id = NULL, due_at = greatest(m.due_at, queen._deferred_until()), -- the cursor's next_due must stay a lower bound
         lease_ahead = false, lease_shared = NULL, lease_timed_out = NULL, stalled_since = NULL, token_position = NULL,
         last_error_at = NULL -- it is not a failing job any more; see _is_postponed
-    WHERE m.partition_id = r.partition_id AND m.consumer_group = r.consumer_group AND m."offset" = r."offset";
+    WHERE m.partition_id = r_message.partition_id AND m.consumer_group = r_message.consumer_group AND m."offset" = r_message."offset";
 END $$;
 
 -- Returns a cursor that has postponed its next message in the same way.
-CREATE OR REPLACE FUNCTION queen._postponed_cursor(c queen.log_consumers) RETURNS queen.log_consumers
+CREATE OR REPLACE FUNCTION queen._postponed_cursor(r_cursor queen.log_consumers) RETURNS queen.log_consumers
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    c.retry_at := queen._deferred_until();
-    c.last_error_at := NULL;
-    RETURN queen._without_lease(c);
+    r_cursor.retry_at := queen._deferred_until();
+    r_cursor.last_error_at := NULL;
+    RETURN queen._without_lease(r_cursor);
 END $$;
 
 /*

@@ -11,7 +11,8 @@ LANGUAGE sql STABLE AS $$
 $$;
 
 -- Returns the position of a job's last item and the size of its values, or no row. The function is inlined.
-CREATE OR REPLACE FUNCTION queen._emitted_head(p_journal_id uuid, p_journal_offset bigint) RETURNS TABLE ("position" bigint, total_bytes integer)
+CREATE OR REPLACE FUNCTION queen._emitted_head(p_journal_id uuid, p_journal_offset bigint)
+RETURNS TABLE ("position" bigint, total_bytes integer)
 LANGUAGE sql STABLE AS $$
     SELECT e.position, e.total_bytes FROM queen.job_emitted e
     WHERE e.partition_id = p_journal_id AND e."offset" = p_journal_offset
@@ -100,7 +101,8 @@ BEGIN
         SELECT locked.ctid FROM unnest(p_ids, p_from, p_below) span (id, first, below)
         CROSS JOIN LATERAL (
             SELECT e.ctid FROM queen.job_emitted e
-            WHERE e.partition_id = span.id AND e."offset" >= coalesce(span.first, 0) AND e."offset" < coalesce(span.below, 9223372036854775807)
+            WHERE e.partition_id = span.id AND e."offset" >= coalesce(span.first, 0)
+              AND e."offset" < coalesce(span.below, queen._max_offset())
               AND NOT queen._job_goes_on(span.id, e."offset")
             FOR UPDATE SKIP LOCKED) locked
         LIMIT p_max));

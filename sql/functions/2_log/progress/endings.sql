@@ -1,22 +1,22 @@
 -- The part of _states for offsets that the group has finished, or that are deleted. p_canceled are those that have a
 -- cancellation.
 CREATE OR REPLACE FUNCTION queen._endings(
-    r_part queen.log_partitions,
-    c queen.log_consumers,
+    r_partition queen.log_partitions,
+    r_cursor queen.log_consumers,
     p_offsets int8multirange,
     p_canceled int8multirange
 ) RETURNS TABLE (state text, offsets int8multirange)
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    r record;
+    r_recorded record;
     v_from bigint := lower(p_offsets);
     v_to bigint := upper(p_offsets) - 1;
-    v_deleted int8multirange := queen._offsets(v_from, r_part.log_start - 1) + queen._gaps(r_part, v_from, upper(p_offsets) - 1);
+    v_deleted int8multirange := queen._offsets(v_from, r_partition.log_start - 1) + queen._gaps(r_partition, v_from, upper(p_offsets) - 1);
     v_older int8multirange;
     v_rules queen._state_rule[];
     r_rule queen._state_rule;
 BEGIN
-    SELECT * INTO r
+    SELECT * INTO r_recorded
     FROM (
         SELECT coalesce(range_agg(o.run) FILTER (WHERE o.state = 'canceled'), '{}') AS canceled,
             coalesce(range_agg(o.run) FILTER (WHERE o.state = 'skipped'), '{}') AS skipped,
@@ -24,40 +24,43 @@ BEGIN
             coalesce(range_agg(o.run) FILTER (WHERE o.state = 'redriven'), '{}') AS redriven,
             coalesce(range_agg(o.run - queen._just(o.replaced_by)) FILTER (WHERE o.replaced_by IS NOT NULL), '{}') AS replaced,
             coalesce(range_agg(o.run) FILTER (WHERE o.replaced_by IS NOT NULL
-                AND queen._has_letter(r_part.id, o.replaced_by, c.consumer_group)), '{}') AS shares_letter
+                AND queen._has_letter(r_partition.id, o.replaced_by, r_cursor.consumer_group)), '{}') AS shares_letter
         FROM (
             SELECT x.state, x.replaced_by, int8range(coalesce(x.first_offset, x."offset"), x."offset", '[]') AS run
             FROM queen.log_outcomes x
-            WHERE x.partition_id = r_part.id AND x.consumer_group = c.consumer_group AND x.state <> 'completed'
+            WHERE x.partition_id = r_partition.id AND x.consumer_group = r_cursor.consumer_group AND x.state <> 'completed'
               AND x."offset" BETWEEN v_from AND coalesce((
                 SELECT y."offset" FROM queen.log_outcomes y
-                WHERE y.partition_id = r_part.id AND y.consumer_group = c.consumer_group AND y."offset" >= v_to
+                WHERE y.partition_id = r_partition.id AND y.consumer_group = r_cursor.consumer_group AND y."offset" >= v_to
                 ORDER BY y."offset" LIMIT 1), v_to)
         ) o
     ) outcomes, (
         SELECT coalesce(range_agg(queen._just(d."offset")), '{}') AS letters,
             coalesce(range_agg(queen._just(d."offset")) FILTER (WHERE NOT d.has_outcome), '{}') AS unrecorded
         FROM queen.log_dlq d
-        WHERE d.partition_id = r_part.id AND d."offset" BETWEEN v_from AND v_to AND d.consumer_group = c.consumer_group
+        WHERE d.partition_id = r_partition.id AND d."offset" BETWEEN v_from AND v_to AND d.consumer_group = r_cursor.consumer_group
     ) letters;
-    v_older := queen._offsets(v_from, c.first_received - 1) - coalesce(c.sought_past, '{}');
-    r.canceled := r.canceled + p_canceled * (r.skipped + v_older);
-    IF NOT isempty(p_canceled * p_offsets - r.canceled) THEN
-        r.canceled := r.canceled + queen._canceled_before_end(r_part.id, c.consumer_group, p_canceled * p_offsets - r.canceled);
+    v_older := queen._offsets(v_from, r_cursor.first_received - 1) - coalesce(r_cursor.sought_past, '{}');
+    r_recorded.canceled := r_recorded.canceled + p_canceled * (r_recorded.skipped + v_older);
+    IF NOT isempty(p_canceled * p_offsets - r_recorded.canceled) THEN
+        r_recorded.canceled := r_recorded.canceled
+            + queen._canceled_before_end(r_partition.id, r_cursor.consumer_group, p_canceled * p_offsets - r_recorded.canceled);
     END IF;
+    -- As in _states, each offset gets the state of the first rule that includes it.
     v_rules := ARRAY[
-        ('deleted, but has a dead letter', 'dead_letter', v_deleted * r.letters),
+        ('deleted, but has a dead letter', 'dead_letter', v_deleted * r_recorded.letters),
         ('deleted', 'unknown', v_deleted),
-        ('canceled', 'canceled', r.canceled),
-        ('failed, and has a dead letter', 'dead_letter', r.letters * (r.failed + r.redriven - r.replaced)),
-        ('replaced by one that has a dead letter', 'dead_letter', r.shares_letter),
-        ('failed in a deleted group of this name', 'dead_letter', r.letters * v_older),
-        ('failed, and has no dead letter', 'discarded', r.failed),
-        ('redriven', 'redriven', r.redriven),
-        ('passed by a seek', 'skipped', r.skipped)
+        ('canceled', 'canceled', r_recorded.canceled),
+        ('failed, and has a dead letter', 'dead_letter',
+            r_recorded.letters * (r_recorded.failed + r_recorded.redriven - r_recorded.replaced)),
+        ('replaced by one that has a dead letter', 'dead_letter', r_recorded.shares_letter),
+        ('failed in a deleted group of this name', 'dead_letter', r_recorded.letters * v_older),
+        ('failed, and has no dead letter', 'discarded', r_recorded.failed),
+        ('redriven', 'redriven', r_recorded.redriven),
+        ('passed by a seek', 'skipped', r_recorded.skipped)
     ]::queen._state_rule[];
-    IF c.sought_past IS NOT NULL OR NOT isempty(r.unrecorded) THEN
-        v_rules := v_rules || queen._older_rules(c, r.unrecorded, p_canceled);
+    IF r_cursor.sought_past IS NOT NULL OR NOT isempty(r_recorded.unrecorded) THEN
+        v_rules := v_rules || queen._older_rules(r_cursor, r_recorded.unrecorded, p_canceled);
     END IF;
     FOREACH r_rule IN ARRAY v_rules || ARRAY[
         ('older than the group', 'unknown', v_older),

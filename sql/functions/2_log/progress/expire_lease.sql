@@ -22,64 +22,73 @@ CREATE OR REPLACE FUNCTION queen._expire_lease(r_cursor queen.log_consumers, p_q
 RETURNS queen.log_consumers
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r queen.log_consumers := queen._without_lease(r_cursor);
+    r_after queen.log_consumers := queen._without_lease(r_cursor);
     r_queue queen.queues := queen._group_policy((SELECT q FROM queen.queues q WHERE q.id = p_queue_id), r_cursor.consumer_group);
+    -- The message that the consumer was running, and how many of its leases have expired with this one.
     v_offset bigint := CASE WHEN r_cursor.lease_conflated OR r_cursor.attempt_offset = r_cursor.batch_end
         THEN r_cursor.batch_end ELSE r_cursor.committed + 1 END;
-    v_count integer := CASE
+    v_expiries integer := CASE
         WHEN v_offset = r_cursor.expired_offset THEN r_cursor.expired_count + 1
         WHEN v_offset <= r_cursor.isolated_to THEN 2 -- it first expired as part of a batch
         ELSE 1 END;
     v_failures integer := CASE WHEN r_cursor.failed_offset <= r_cursor.committed THEN 0
         ELSE r_cursor.batch_retry_count END;
-    v_stopped boolean := r_cursor.stopping_lease_id = r_cursor.worker_id COLLATE "C" AND r_cursor.lease_timed_out IS NOT TRUE;
-    v_awaited_turn boolean := r_cursor.handling = 'alone' AND v_offset = r_cursor.expired_offset AND r_cursor.lease_shared
+    v_was_stopping boolean := r_cursor.stopping_lease_id = r_cursor.worker_id COLLATE "C" AND r_cursor.lease_timed_out IS NOT TRUE;
+    -- The consumer had not yet confirmed that the message was running alone.
+    v_waited_to_run_alone boolean := r_cursor.handling = 'alone' AND v_offset = r_cursor.expired_offset AND r_cursor.lease_shared
         AND r_cursor.awaited_lease_id IS DISTINCT FROM r_cursor.worker_id COLLATE "C" AND r_cursor.lease_timed_out IS NOT TRUE;
     v_error text; -- of the dead letter, if there is to be one
 BEGIN
-    r.last_error := 'the lease expired';
-    r.last_error_at := least(r_cursor.lease_expires_at, clock_timestamp());
-    r.last_error_offset := v_offset;
+    r_after.last_error := 'the lease expired';
+    r_after.last_error_at := least(r_cursor.lease_expires_at, clock_timestamp());
+    r_after.last_error_offset := v_offset;
+
+    -- Decide whether the expiry counts, and whether it ends the message.
     IF r_queue.max_deliveries = 0 THEN
-        RETURN r;
-    ELSIF v_stopped THEN
-        r.last_error := 'the lease expired, because its worker was killed during a stop';
-    ELSIF r_cursor.lease_ahead AND v_count > 1 OR v_awaited_turn THEN
+        RETURN r_after;
+    ELSIF v_was_stopping THEN
+        r_after.last_error := 'the lease expired, because its worker was killed during a stop';
+    ELSIF r_cursor.lease_ahead AND v_expiries > 1 OR v_waited_to_run_alone THEN -- it does not count
         v_offset := r_cursor.expired_offset;
-        v_count := r_cursor.expired_count;
+        v_expiries := r_cursor.expired_count;
     ELSIF p_single AND NOT r_cursor.lease_ahead THEN
         IF r_cursor.lease_timed_out AND NOT queen._has_retries(r_queue, v_failures) THEN
             v_error := 'the handler timed out, and was still running when its lease expired';
         ELSIF r_cursor.lease_timed_out THEN
-            r.batch_retry_count := v_failures + 1;
-            r.failed_offset := v_offset;
-            r.last_stack := NULL;
-        ELSIF v_count >= r_queue.max_deliveries AND r_cursor.lease_shared IS NOT TRUE
+            r_after.batch_retry_count := v_failures + 1;
+            r_after.failed_offset := v_offset;
+            r_after.last_stack := NULL;
+        ELSIF v_expiries >= r_queue.max_deliveries AND r_cursor.lease_shared IS NOT TRUE
             AND r_cursor.awaited_lease_id IS DISTINCT FROM r_cursor.worker_id COLLATE "C" THEN
-            v_error := format('maxDeliveries reached: the lease expired on %s delivery attempt(s)', v_count);
+            v_error := format('maxDeliveries reached: the lease expired on %s delivery attempt(s)', v_expiries);
         END IF;
     END IF;
-    IF v_error IS NOT NULL AND NOT queen._is_canceled(r.partition_id, r.consumer_group, v_offset) THEN
+
+    -- Record the failure or the retry.
+    IF v_error IS NOT NULL AND NOT queen._is_canceled(r_after.partition_id, r_after.consumer_group, v_offset) THEN
         PERFORM queen._record_failure(r_cursor, v_offset, v_error, CASE WHEN r_cursor.failed_offset = v_offset THEN r_cursor.last_stack END,
             p_keep => queen._keeps_dead_letters(r_queue));
-        r.total_consumed := r_cursor.total_consumed + v_offset - r_cursor.committed;
-        r.committed := v_offset;
-        r.batch_retry_count := 0;
-        r.attempt_offset := NULL;
-        r.attempt_count := 0;
-        r.last_stack := NULL;
+        r_after.total_consumed := r_cursor.total_consumed + v_offset - r_cursor.committed;
+        r_after.committed := v_offset;
+        r_after.batch_retry_count := 0;
+        r_after.attempt_offset := NULL;
+        r_after.attempt_count := 0;
+        r_after.last_stack := NULL;
     ELSIF r_queue.records_completions THEN
-        PERFORM queen._record_retries(ARRAY[queen._run_outcome(r_cursor, r.last_error_offset, r.last_error_offset, 'retrying')]);
+        PERFORM queen._record_retries(ARRAY[
+            queen._run_outcome(r_cursor, r_after.last_error_offset, r_after.last_error_offset, 'retrying')]);
     END IF;
-    IF v_stopped THEN
-        RETURN r;
+    IF v_was_stopping THEN
+        RETURN r_after;
     END IF;
-    r.isolated_to := greatest(r_cursor.isolated_to, r_cursor.batch_end);
-    r.expired_offset := v_offset;
-    r.expired_count := v_count;
-    r.handling := CASE WHEN v_count + 1 >= r_queue.max_deliveries THEN 'alone' END;
-    r.handling_to := v_offset;
-    RETURN r;
+
+    -- Isolate the unfinished messages.
+    r_after.isolated_to := greatest(r_cursor.isolated_to, r_cursor.batch_end);
+    r_after.expired_offset := v_offset;
+    r_after.expired_count := v_expiries;
+    r_after.handling := CASE WHEN v_expiries + 1 >= r_queue.max_deliveries THEN 'alone' END;
+    r_after.handling_to := v_offset;
+    RETURN r_after;
 END $$;
 
 -- Reports whether a message must run alone to its end, given how often its leases have expired. It has then been interrupted in
@@ -102,21 +111,21 @@ BEGIN
 END $$;
 
 -- Stores and returns the result of _expire_lease for a locked cursor.
-CREATE OR REPLACE FUNCTION queen._expire_cursor_lease(r queen.log_consumers, p_queue_id uuid) RETURNS queen.log_consumers
+CREATE OR REPLACE FUNCTION queen._expire_cursor_lease(r_cursor queen.log_consumers, p_queue_id uuid) RETURNS queen.log_consumers
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    r := queen._expire_lease(r, p_queue_id, queen._is_single(r));
-    PERFORM queen._store_cursor(r);
-    RETURN r;
+    r_cursor := queen._expire_lease(r_cursor, p_queue_id, queen._is_single(r_cursor));
+    PERFORM queen._store_cursor(r_cursor);
+    RETURN r_cursor;
 END $$;
 
 -- Does the same for a locked open message in the form of _as_cursor. It keeps its place among those that are due.
 CREATE OR REPLACE FUNCTION queen._expire_open_lease(r_cursor queen.log_consumers, p_queue_id uuid) RETURNS queen.log_consumers
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r queen.log_consumers := queen._expire_lease(r_cursor, p_queue_id, queen._lease_length(r_cursor.worker_id) = 1);
+    r_after queen.log_consumers := queen._expire_lease(r_cursor, p_queue_id, queen._lease_length(r_cursor.worker_id) = 1);
 BEGIN
-    r.retry_at := r_cursor.lease_expires_at;
-    PERFORM queen._store_open_message(r, r_cursor.batch_end);
-    RETURN r;
+    r_after.retry_at := r_cursor.lease_expires_at;
+    PERFORM queen._store_open_message(r_after, r_cursor.batch_end);
+    RETURN r_after;
 END $$;

@@ -68,8 +68,13 @@ END $$;
 
 -- Returns when a message that has been released with a delay is due. That is at its expiry at the latest, so that a pop then
 -- ends it, and neither the next job of its key nor retention waits for a job that will not run. The function is inlined.
-CREATE OR REPLACE FUNCTION queen._postponed_until(p_partition_id uuid, p_group text, p_offset bigint, p_until timestamptz, p_now timestamptz)
-RETURNS timestamptz
+CREATE OR REPLACE FUNCTION queen._postponed_until(
+    p_partition_id uuid,
+    p_group text,
+    p_offset bigint,
+    p_until timestamptz,
+    p_now timestamptz
+) RETURNS timestamptz
 LANGUAGE sql STABLE AS $$
     SELECT CASE WHEN p_until > p_now THEN greatest(least(p_until, queen._expiry_in(p_partition_id, p_group, p_offset)), p_now)
         ELSE p_until END
@@ -130,7 +135,7 @@ LANGUAGE sql VOLATILE AS $$
 $$;
 
 -- Returns those of a cursor's unfinished offsets that have expired. The caller must have read p_now earlier.
-CREATE OR REPLACE FUNCTION queen._expired_offsets(c queen.log_consumers, p_unfinished int8multirange, p_now timestamptz)
+CREATE OR REPLACE FUNCTION queen._expired_offsets(r_cursor queen.log_consumers, p_unfinished int8multirange, p_now timestamptz)
 RETURNS int8multirange
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
@@ -138,41 +143,45 @@ DECLARE
 BEGIN
     v_expired := (
         SELECT coalesce(range_agg(queen._just(x."offset")), '{}') FROM queen.log_cancellations x
-        WHERE x.partition_id = c.partition_id AND x."offset" >= lower(p_unfinished) AND x."offset" < upper(p_unfinished)
+        WHERE x.partition_id = r_cursor.partition_id AND x."offset" >= lower(p_unfinished) AND x."offset" < upper(p_unfinished)
           AND x.expires_at <= p_now AND x."offset" <@ p_unfinished AND queen._is_newest(x.xmin, x.xmax)
-          AND CASE WHEN x."offset" > c.committed THEN NOT x."offset" <@ queen._started(c.attempt_offset, c.attempt_end, c.attempt_count)
+          AND CASE WHEN x."offset" > r_cursor.committed
+              THEN NOT x."offset" <@ queen._started(r_cursor.attempt_offset, r_cursor.attempt_end, r_cursor.attempt_count)
             ELSE (
                 SELECT m.attempts = 0 FROM queen.log_open_messages m
-                WHERE m.partition_id = c.partition_id AND m.consumer_group = c.consumer_group AND m."offset" = x."offset") END);
-    RETURN CASE WHEN isempty(v_expired) OR queen._ignores_expiry(c.partition_id, c.consumer_group) THEN '{}' ELSE v_expired END;
+                WHERE m.partition_id = r_cursor.partition_id AND m.consumer_group = r_cursor.consumer_group
+                  AND m."offset" = x."offset") END);
+    RETURN CASE WHEN isempty(v_expired) OR queen._ignores_expiry(r_cursor.partition_id, r_cursor.consumer_group)
+        THEN '{}' ELSE v_expired END;
 END $$;
 
 -- Cancels the expired messages from a locked cursor up to an offset as of their expiry, so that they do not share the
 -- outcome that the caller records for that range.
-CREATE OR REPLACE FUNCTION queen._cancel_expired(c queen.log_consumers, p_last bigint) RETURNS void
+CREATE OR REPLACE FUNCTION queen._cancel_expired(r_cursor queen.log_consumers, p_last bigint) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     INSERT INTO queen.log_cancellations (partition_id, "offset", queue_id, consumer_group, canceled_at)
-    SELECT x.partition_id, x."offset", x.queue_id, c.consumer_group, x.expires_at FROM queen.log_cancellations x
-    WHERE x.partition_id = c.partition_id AND x."offset" BETWEEN c.committed + 1 AND p_last AND x.expires_at <= clock_timestamp()
-      AND NOT x."offset" <@ queen._started(c.attempt_offset, c.attempt_end, c.attempt_count)
-      AND NOT queen._is_canceled(c.partition_id, c.consumer_group, x."offset")
-      AND NOT queen._ignores_expiry(x.partition_id, c.consumer_group)
-      AND NOT queen._is_being_canceled(x.queue_id, c.partition_id, x."offset") -- the insert would wait for that transaction
+    SELECT x.partition_id, x."offset", x.queue_id, r_cursor.consumer_group, x.expires_at FROM queen.log_cancellations x
+    WHERE x.partition_id = r_cursor.partition_id AND x."offset" BETWEEN r_cursor.committed + 1 AND p_last
+      AND x.expires_at <= clock_timestamp()
+      AND NOT x."offset" <@ queen._started(r_cursor.attempt_offset, r_cursor.attempt_end, r_cursor.attempt_count)
+      AND NOT queen._is_canceled(r_cursor.partition_id, r_cursor.consumer_group, x."offset")
+      AND NOT queen._ignores_expiry(x.partition_id, r_cursor.consumer_group)
+      AND NOT queen._is_being_canceled(x.queue_id, r_cursor.partition_id, x."offset") -- the insert would wait for that transaction
     ON CONFLICT DO NOTHING;
 END $$;
 
 -- Reports whether the job of a timer has expired. If the timer may have fired in time, the job may have started.
 -- It cannot have if a transaction that began after the expiry still sees the timer.
-CREATE OR REPLACE FUNCTION queen._has_timer_expired(r queen.log_timers) RETURNS boolean
+CREATE OR REPLACE FUNCTION queen._has_timer_expired(r_timer queen.log_timers) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    IF (r.expires_at <= clock_timestamp()) IS NOT TRUE THEN
+    IF (r_timer.expires_at <= clock_timestamp()) IS NOT TRUE THEN
         RETURN false;
     END IF;
-    RETURN r.expires_at <= greatest(r.fire_at, now()) OR (
+    RETURN r_timer.expires_at <= greatest(r_timer.fire_at, now()) OR (
         SELECT queen._is_newest(t.xmin, t.xmax) FROM queen.log_timers t
-        WHERE t.tenant_id = r.tenant_id AND t.queue = r.queue AND t.timer_key = r.timer_key);
+        WHERE t.tenant_id = r_timer.tenant_id AND t.queue = r_timer.queue AND t.timer_key = r_timer.timer_key);
 END $$;
 
 -- Returns the last error of a job that its expiry has canceled. The function is inlined.
@@ -182,13 +191,13 @@ LANGUAGE sql IMMUTABLE AS $$
 $$;
 
 -- Returns a status as that of a job which has expired.
-CREATE OR REPLACE FUNCTION queen._as_expired(r queen.job_row_v2) RETURNS queen.job_row_v2
+CREATE OR REPLACE FUNCTION queen._as_expired(r_job queen.job_row_v2) RETURNS queen.job_row_v2
 LANGUAGE plpgsql IMMUTABLE AS $$
 BEGIN
-    r.state := 'canceled';
-    r.expired := true;
-    r.last_error := queen._expiry_error(r.attempts);
-    r.run_at := NULL;
-    r.finished_at := r.expires_at;
-    RETURN r;
+    r_job.state := 'canceled';
+    r_job.expired := true;
+    r_job.last_error := queen._expiry_error(r_job.attempts);
+    r_job.run_at := NULL;
+    r_job.finished_at := r_job.expires_at;
+    RETURN r_job;
 END $$;

@@ -6,7 +6,7 @@ CREATE OR REPLACE FUNCTION queen._record_outcomes(p_outcomes queen._job_outcome[
 LANGUAGE plpgsql VOLATILE STRICT AS $$
 DECLARE
     v_now timestamptz := clock_timestamp();
-    r queen._job_outcome;
+    r_outcome queen._job_outcome;
 BEGIN
     INSERT INTO queen.log_outcomes (partition_id, consumer_group, "offset", first_offset, state, replaced_by, attempts,
         last_error, worker_name, started_at, finished_at)
@@ -20,9 +20,10 @@ BEGIN
     INSERT INTO queen.ended_attempts (ended_at, nonce, outcomes) VALUES (v_now, queen._draw_nonce(), p_outcomes);
     -- Most jobs are neither a child nor a parent. For a single one, this lookup costs less than the statement below.
     IF cardinality(p_outcomes) = 1 THEN
-        r := p_outcomes[1];
+        r_outcome := p_outcomes[1];
         PERFORM FROM queen.job_checks k
-        WHERE k.watched_id = r.partition_id AND k.watched_offset >= r.first_offset AND k.watched_offset <= r.last_offset;
+        WHERE k.watched_id = r_outcome.partition_id AND k.watched_offset >= r_outcome.first_offset
+          AND k.watched_offset <= r_outcome.last_offset;
         IF NOT FOUND THEN
             RETURN;
         END IF;
@@ -39,12 +40,13 @@ BEGIN
 END $$;
 
 -- Returns the outcome of an open message. p_error takes the place of its last error. The function is inlined.
-CREATE OR REPLACE FUNCTION queen._message_outcome(r queen.log_open_messages, p_state text, p_error text DEFAULT NULL)
+CREATE OR REPLACE FUNCTION queen._message_outcome(r_message queen.log_open_messages, p_state text, p_error text DEFAULT NULL)
 RETURNS queen._job_outcome
 LANGUAGE sql IMMUTABLE AS $$
-    SELECT ROW(r.partition_id, r.consumer_group, r."offset", r."offset", p_state, NULL, r.attempts,
-        coalesce(queen._clip_error(p_error, 1000), r.last_error), CASE WHEN r.attempts > 0 THEN r.worker_name END,
-        CASE WHEN r.attempts > 0 THEN r.leased_at END)::queen._job_outcome
+    SELECT ROW(r_message.partition_id, r_message.consumer_group, r_message."offset", r_message."offset", p_state,
+        NULL /* replaced_by */, r_message.attempts, coalesce(queen._clip_error(p_error, 1000), r_message.last_error),
+        CASE WHEN r_message.attempts > 0 THEN r_message.worker_name END,
+        CASE WHEN r_message.attempts > 0 THEN r_message.leased_at END)::queen._job_outcome
 $$;
 
 -- Returns the outcome of a run of messages after a cursor. With p_conflated, the last has replaced the others.
@@ -86,17 +88,17 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._record_completion(r_cursor queen.log_consumers, p_last bigint) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r queen._job_outcome := queen._completion_outcome(r_cursor, p_last);
+    r_outcome queen._job_outcome := queen._completion_outcome(r_cursor, p_last);
     v_queue_id uuid;
 BEGIN
-    IF r.state IS NULL THEN
+    IF r_outcome.state IS NULL THEN
         RETURN;
     END IF;
-    v_queue_id := (SELECT o.queue_id FROM queen._owner(r.partition_id) o);
-    r.started_at := CASE WHEN r_cursor.worker_id IS NOT NULL THEN r.started_at END;
-    IF r.replaced_by IS NOT NULL OR queen._records_completions(v_queue_id)
-       OR r_cursor.worker_id IS NULL AND queen._may_be_canceled(v_queue_id, r.partition_id, r_cursor.committed) THEN
-        PERFORM queen._record_outcomes(ARRAY[r]);
+    v_queue_id := (SELECT o.queue_id FROM queen._owner(r_outcome.partition_id) o);
+    r_outcome.started_at := CASE WHEN r_cursor.worker_id IS NOT NULL THEN r_outcome.started_at END;
+    IF r_outcome.replaced_by IS NOT NULL OR queen._records_completions(v_queue_id)
+       OR r_cursor.worker_id IS NULL AND queen._may_be_canceled(v_queue_id, r_outcome.partition_id, r_cursor.committed) THEN
+        PERFORM queen._record_outcomes(ARRAY[r_outcome]);
     END IF;
 END $$;
 
@@ -114,14 +116,14 @@ CREATE OR REPLACE FUNCTION queen._record_failure(
 ) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r queen._job_outcome := queen._run_outcome(r_cursor,
+    r_outcome queen._job_outcome := queen._run_outcome(r_cursor,
         CASE WHEN r_cursor.lease_conflated THEN r_cursor.committed + 1 ELSE p_offset END, p_offset, 'dead_letter',
             r_cursor.lease_conflated);
 BEGIN
-    r.last_error := coalesce(queen._clip_error(p_error, 1000), r.last_error);
-    PERFORM queen._record_outcomes(ARRAY[r]);
+    r_outcome.last_error := coalesce(queen._clip_error(p_error, 1000), r_outcome.last_error);
+    PERFORM queen._record_outcomes(ARRAY[r_outcome]);
     IF p_keep THEN
-        PERFORM queen._file_dead_letter(r.partition_id, r.consumer_group, p_offset, p_transaction_id, p_error,
+        PERFORM queen._file_dead_letter(r_outcome.partition_id, r_outcome.consumer_group, p_offset, p_transaction_id, p_error,
             r_cursor.batch_retry_count, p_stack, p_has_outcome => true);
     END IF;
 END $$;
@@ -132,17 +134,20 @@ CREATE OR REPLACE FUNCTION queen._record_auto_acks(r_pop queen._pop_request, p_b
 RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    PERFORM queen._record_outcomes(array_agg(ROW(b.partition_id, r_pop.consumer_group, b.first_offset, b.last_offset, 'completed',
-        CASE WHEN r_pop.conflates AND b.first_offset < b.last_offset THEN b.last_offset END, b.attempts + 1, b.last_error,
-        nullif(r_pop.workers[1], ''), statement_timestamp())::queen._job_outcome))
+    PERFORM queen._record_outcomes(array_agg(ROW(run.partition_id, r_pop.consumer_group, run.first_offset, run.last_offset, 'completed',
+        CASE WHEN r_pop.conflates AND run.first_offset < run.last_offset THEN run.last_offset END /* replaced_by */,
+        run.attempts + 1, run.last_error, nullif(r_pop.workers[1], ''), statement_timestamp())::queen._job_outcome))
     FROM (
-        SELECT (u.b).partition_id, f.first_offset, u.last_offset,
-            CASE WHEN (u.b).attempt_offset BETWEEN f.first_offset AND (u.b).first_offset THEN (u.b).attempt_count ELSE 0 END AS attempts, (
-                SELECT CASE WHEN c.last_error_offset BETWEEN f.first_offset AND (u.b).first_offset THEN c.last_error END
-                FROM queen.log_consumers x, queen._cursor_at(x, f.first_offset) c
-                WHERE x.partition_id = (u.b).partition_id AND x.consumer_group = r_pop.consumer_group) AS last_error
-        FROM (SELECT unnest(p_batches) AS b, unnest(p_last_offsets) AS last_offset) u,
-            LATERAL (SELECT CASE WHEN r_pop.conflates THEN (u.b).committed + 1 ELSE (u.b).first_offset END) f (first_offset)
-    ) b
-    WHERE b.last_offset IS NOT NULL AND (r_pop.records_completions OR b.first_offset < b.last_offset);
+        SELECT (delivered.batch).partition_id, covered.first_offset, delivered.last_offset,
+            CASE WHEN (delivered.batch).attempt_offset BETWEEN covered.first_offset AND (delivered.batch).first_offset
+                THEN (delivered.batch).attempt_count ELSE 0 END AS attempts,
+            (SELECT CASE WHEN c.last_error_offset BETWEEN covered.first_offset AND (delivered.batch).first_offset THEN c.last_error END
+             FROM queen.log_consumers x, queen._cursor_at(x, covered.first_offset) c
+             WHERE x.partition_id = (delivered.batch).partition_id AND x.consumer_group = r_pop.consumer_group) AS last_error
+        FROM (SELECT unnest(p_batches) AS batch, unnest(p_last_offsets) AS last_offset) delivered,
+            -- A conflated delivery also covers the messages that it replaces.
+            LATERAL (SELECT CASE WHEN r_pop.conflates THEN (delivered.batch).committed + 1
+                ELSE (delivered.batch).first_offset END) covered (first_offset)
+    ) run
+    WHERE run.last_offset IS NOT NULL AND (r_pop.records_completions OR run.first_offset < run.last_offset);
 END $$;

@@ -12,11 +12,11 @@ BEGIN
     -- A run that begins at or before the position keeps that part.
     WITH deleted AS (
         DELETE FROM queen.log_outcomes o
-        USING (SELECT unnest(p_ids) AS id, unnest(p_positions) AS position) u CROSS JOIN LATERAL (
+        USING (SELECT unnest(p_ids) AS id, unnest(p_positions) AS position) restart CROSS JOIN LATERAL (
             SELECT x.ctid FROM queen.log_outcomes x
-            WHERE x.partition_id = u.id AND x.consumer_group = p_group AND x."offset" > u.position OFFSET 0) l
-        WHERE o.ctid = l.ctid
-        RETURNING o.*, u.position
+            WHERE x.partition_id = restart.id AND x.consumer_group = p_group AND x."offset" > restart.position OFFSET 0) later
+        WHERE o.ctid = later.ctid
+        RETURNING o.*, restart.position
     )
     INSERT INTO queen.log_outcomes (partition_id, consumer_group, "offset", first_offset, state, replaced_by, attempts,
         last_error, worker_name, started_at, finished_at)
@@ -42,25 +42,27 @@ DECLARE
 BEGIN
     WITH cancellations AS (
         DELETE FROM queen.log_cancellations d WHERE d.ctid = ANY (ARRAY(
-            SELECT l.ctid FROM unnest(p_ids, p_below) u (id, below) CROSS JOIN LATERAL (
-                SELECT x.ctid FROM queen.log_cancellations x WHERE x.partition_id = u.id AND x."offset" < coalesce(u.below, 9223372036854775807)
+            SELECT l.ctid FROM unnest(p_ids, p_below) span (id, below) CROSS JOIN LATERAL (
+                SELECT x.ctid FROM queen.log_cancellations x
+                WHERE x.partition_id = span.id AND x."offset" < coalesce(span.below, queen._max_offset())
                 FOR UPDATE SKIP LOCKED) l
             LIMIT p_max))
         RETURNING 1
     ), outcomes AS (
         DELETE FROM queen.log_outcomes d WHERE d.ctid = ANY (ARRAY(
-            SELECT o.ctid FROM unnest(p_ids, p_below) u (id, below)
-            CROSS JOIN LATERAL (SELECT x.consumer_group FROM queen.log_consumers x WHERE x.partition_id = u.id OFFSET 0) c
+            SELECT o.ctid FROM unnest(p_ids, p_below) span (id, below)
+            CROSS JOIN LATERAL (SELECT x.consumer_group FROM queen.log_consumers x WHERE x.partition_id = span.id OFFSET 0) c
             CROSS JOIN LATERAL (
                 SELECT x.ctid FROM queen.log_outcomes x
-                WHERE x.partition_id = u.id AND x.consumer_group = c.consumer_group AND x."offset" < coalesce(u.below, 9223372036854775807)
+                WHERE x.partition_id = span.id AND x.consumer_group = c.consumer_group
+                  AND x."offset" < coalesce(span.below, queen._max_offset())
                 FOR UPDATE SKIP LOCKED) o
             LIMIT p_max))
         RETURNING 1
     )
     SELECT (SELECT count(*) FROM cancellations) + (SELECT count(*) FROM outcomes) INTO v_rows;
-    RETURN v_rows + queen._forget_references(p_ids, p_from, p_below, p_max) + queen._delete_outputs(p_ids, p_from => NULL,
-        p_below => p_below, p_group => NULL, p_max => p_max);
+    RETURN v_rows + queen._forget_references(p_ids, p_from, p_below, p_max)
+        + queen._delete_outputs(p_ids, p_from => NULL, p_below => p_below, p_group => NULL, p_max => p_max);
 END $$;
 
 /*
@@ -74,31 +76,34 @@ CREATE OR REPLACE FUNCTION queen._forget_references(p_ids uuid[], p_from bigint[
 RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r record;
+    r_forgotten record;
 BEGIN
     WITH span AS MATERIALIZED (
-        SELECT u.id, coalesce(u.first, 0) AS first, coalesce(u.below, 9223372036854775807) AS below FROM unnest(p_ids, p_from, p_below) u (id, first, below)
+        SELECT u.id, coalesce(u.first, 0) AS first, coalesce(u.below, queen._max_offset()) AS below
+        FROM unnest(p_ids, p_from, p_below) u (id, first, below)
     ), timers AS (
         DELETE FROM queen.log_timer_outcomes d WHERE d.ctid = ANY (ARRAY(
-            SELECT l.ctid FROM span u CROSS JOIN LATERAL (
+            SELECT locked.ctid FROM span u CROSS JOIN LATERAL (
                 SELECT x.ctid FROM queen.log_timer_outcomes x
                 WHERE x.partition_id = u.id AND x."offset" >= u.first AND x."offset" < u.below AND NOT queen._job_goes_on(u.id, x."offset")
-                FOR UPDATE SKIP LOCKED) l
+                FOR UPDATE SKIP LOCKED) locked
             LIMIT p_max))
         RETURNING 1
     ), redrives AS (
         DELETE FROM queen.log_redrives d WHERE d.ctid = ANY (ARRAY(
-            SELECT l.ctid FROM span u CROSS JOIN LATERAL (
+            SELECT locked.ctid FROM span u CROSS JOIN LATERAL (
                 SELECT x.ctid FROM queen.log_redrives x
                 WHERE x.partition_id = u.id AND x."offset" >= u.first AND x."offset" < u.below AND NOT queen._job_goes_on(u.id, x."offset")
-                FOR UPDATE SKIP LOCKED) l
+                FOR UPDATE SKIP LOCKED) locked
             LIMIT p_max))
         RETURNING d.origin_partition_id, d.origin_offset
     )
-    SELECT (SELECT count(*) FROM timers) + count(*) AS deleted, array_agg(d.origin_partition_id) AS ids, array_agg(d.origin_offset) AS offsets
-    INTO r FROM redrives d;
-    PERFORM queen._forget_references_to(r.ids, r.offsets) WHERE r.ids IS NOT NULL;
-    RETURN r.deleted + queen._forget_journals(p_ids, p_from, p_below, p_max) + queen._forget_emitted(p_ids, p_from, p_below, p_max);
+    SELECT (SELECT count(*) FROM timers) + count(*) AS deleted, array_agg(d.origin_partition_id) AS ids,
+        array_agg(d.origin_offset) AS offsets
+    INTO r_forgotten FROM redrives d;
+    PERFORM queen._forget_references_to(r_forgotten.ids, r_forgotten.offsets) WHERE r_forgotten.ids IS NOT NULL;
+    RETURN r_forgotten.deleted + queen._forget_journals(p_ids, p_from, p_below, p_max)
+        + queen._forget_emitted(p_ids, p_from, p_below, p_max);
 END $$;
 
 -- Calls _forget_references for those of the given messages that are deleted.
@@ -124,5 +129,6 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._partition_tenant(p_partition_id uuid) RETURNS uuid
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    RETURN (SELECT q.tenant_id FROM queen.queues q WHERE q.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = p_partition_id));
+    RETURN (
+        SELECT q.tenant_id FROM queen.queues q WHERE q.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = p_partition_id));
 END $$;

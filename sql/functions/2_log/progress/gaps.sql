@@ -3,15 +3,15 @@
  *
  * Bounds:    the segments of the range up to the partition's last_gap.
  */
-CREATE OR REPLACE FUNCTION queen._gaps(r_part queen.log_partitions, p_from bigint, p_to bigint) RETURNS int8multirange
+CREATE OR REPLACE FUNCTION queen._gaps(r_partition queen.log_partitions, p_from bigint, p_to bigint) RETURNS int8multirange
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    IF (r_part.last_gap >= greatest(p_from, r_part.log_start)) IS NOT TRUE THEN
+    IF (r_partition.last_gap >= greatest(p_from, r_partition.log_start)) IS NOT TRUE THEN
         RETURN '{}';
     END IF;
     RETURN queen._offsets(p_from, p_to) * (
         SELECT coalesce(range_agg(queen._missing_offsets(s.base_offset, s.end_offset, s.offsets)), '{}')
-        FROM queen._segments_between(r_part.id, greatest(p_from, r_part.log_start), least(p_to, r_part.last_gap)) s
+        FROM queen._segments_between(r_partition.id, greatest(p_from, r_partition.log_start), least(p_to, r_partition.last_gap)) s
         WHERE s.offsets IS NOT NULL);
 END $$;
 

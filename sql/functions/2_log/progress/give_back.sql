@@ -12,23 +12,23 @@ CREATE OR REPLACE FUNCTION queen._give_back(
 ) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r record;
-    c queen.log_consumers;
+    r_popped record;
+    r_cursor queen.log_consumers;
 BEGIN
-    FOR r IN SELECT m.partition_id, min(m.at) AS at, count(*) AS messages FROM unnest(p_messages) m GROUP BY 1 LOOP
-        c := queen._lock_cursor(r.partition_id, queen._feed_group(r_target.name));
-        c.committed := r.at - 1;
-        c.total_consumed := c.total_consumed - r.messages;
-        c.retry_at := clock_timestamp() + CASE WHEN p_error IS NOT NULL AND c.attempt_offset = r.at
-            THEN least(0.1 * 2 ^ least(c.attempt_count, 9), 30) ELSE 0.1 END * interval '1 second';
+    FOR r_popped IN SELECT m.partition_id, min(m.at) AS at, count(*) AS messages FROM unnest(p_messages) m GROUP BY 1 LOOP
+        r_cursor := queen._lock_cursor(r_popped.partition_id, queen._feed_group(r_target.name));
+        r_cursor.committed := r_popped.at - 1;
+        r_cursor.total_consumed := r_cursor.total_consumed - r_popped.messages;
+        r_cursor.retry_at := clock_timestamp() + CASE WHEN p_error IS NOT NULL AND r_cursor.attempt_offset = r_popped.at
+            THEN least(0.1 * 2 ^ least(r_cursor.attempt_count, 9), 30) ELSE 0.1 END * interval '1 second';
         IF p_error IS NOT NULL THEN
-            c.attempt_count := CASE WHEN c.attempt_offset = r.at THEN c.attempt_count + 1 ELSE 1 END;
-            c.attempt_offset := r.at;
-            c.attempt_end := r.at;
-            c.last_error := p_error;
-            c.last_error_offset := r.at;
-            c.last_error_at := clock_timestamp();
+            r_cursor.attempt_count := CASE WHEN r_cursor.attempt_offset = r_popped.at THEN r_cursor.attempt_count + 1 ELSE 1 END;
+            r_cursor.attempt_offset := r_popped.at;
+            r_cursor.attempt_end := r_popped.at;
+            r_cursor.last_error := p_error;
+            r_cursor.last_error_offset := r_popped.at;
+            r_cursor.last_error_at := clock_timestamp();
         END IF;
-        PERFORM queen._store_cursor(c);
+        PERFORM queen._store_cursor(r_cursor);
     END LOOP;
 END $$;

@@ -10,11 +10,11 @@
 CREATE OR REPLACE FUNCTION queen._note_handler(p_queue_id uuid, p_group text) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r queen.consumer_groups_metadata := queen._stored_subscription(p_queue_id, p_group);
+    r_subscription queen.consumer_groups_metadata := queen._stored_subscription(p_queue_id, p_group);
 BEGIN
-    IF NOT r.has_handler THEN
+    IF NOT r_subscription.has_handler THEN
         UPDATE queen.consumer_groups_metadata m SET has_handler = true
-        WHERE m.id = (SELECT x.id FROM queen.consumer_groups_metadata x WHERE x.id = r.id FOR NO KEY UPDATE SKIP LOCKED);
+        WHERE m.id = (SELECT x.id FROM queen.consumer_groups_metadata x WHERE x.id = r_subscription.id FOR NO KEY UPDATE SKIP LOCKED);
     END IF;
 END $$;
 

@@ -39,12 +39,12 @@ CREATE OR REPLACE FUNCTION queen._enqueue_hook(r_queue queen.queues, p_suffix te
     p_headers text, p_further_headers jsonb) RETURNS text
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r queen.log_timers;
+    r_timer queen.log_timers;
 BEGIN
-    r.payload := coalesce(p_payload, 'null');
-    r.deliver_at := clock_timestamp();
+    r_timer.payload := coalesce(p_payload, 'null');
+    r_timer.deliver_at := clock_timestamp();
     -- Regent's own headers, such as an expiry or a unique key, apply only to the other job.
-    r.headers := ((
+    r_timer.headers := ((
         SELECT coalesce(jsonb_object_agg(h.key, h.value), '{}') FROM jsonb_each(p_headers::jsonb) h WHERE NOT starts_with(h.key, 'regent-')
     ) || jsonb_strip_nulls(p_further_headers || jsonb_build_object(
         'regent-failure-arguments', p_headers::json ->> 'regent-arguments', -- tells Python how to read the payload
@@ -52,10 +52,11 @@ BEGIN
         -- Only an id of many kilobytes makes it too long for a header.
         'regent-failure-reference', CASE WHEN length(p_reference) <= 8000 THEN p_reference END)))::text;
     -- _store_timer would check the payload again, and an error here must not keep the job from ending.
-    r.message_id := queen._id_base(r.deliver_at, nextval('queen.log_timers_id_seq'));
+    r_timer.message_id := queen._id_base(r_timer.deliver_at, nextval('queen.log_timers_id_seq'));
     INSERT INTO queen.log_timers (tenant_id, queue, timer_key, partition, message_id, transaction_id, payload, headers, encrypted,
         deliver_at, fire_at, created_at, updated_at)
-    VALUES (r_queue.tenant_id, r_queue.name || p_suffix, p_key::text, 'Default', r.message_id, r.message_id::text, r.payload,
-        r.headers, queen._are_envelopes(ARRAY[r.payload]), r.deliver_at, r.deliver_at, r.deliver_at, r.deliver_at);
-    RETURN queen.reference_v1(r_queue.name || p_suffix, 'Default', r.message_id::text, p_deliver_at => r.deliver_at);
+    VALUES (r_queue.tenant_id, r_queue.name || p_suffix, p_key::text, 'Default', r_timer.message_id, r_timer.message_id::text,
+        r_timer.payload, r_timer.headers, queen._are_envelopes(ARRAY[r_timer.payload]),
+        r_timer.deliver_at, r_timer.deliver_at, r_timer.deliver_at, r_timer.deliver_at);
+    RETURN queen.reference_v1(r_queue.name || p_suffix, 'Default', r_timer.message_id::text, p_deliver_at => r_timer.deliver_at);
 END $$;

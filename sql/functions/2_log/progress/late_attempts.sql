@@ -12,20 +12,20 @@ END $$;
  * Reports whether a failure of the job that a cursor would deliver again has been reported, or its expired lease blames it for a
  * crash. As in _expire_lease, that lease must have had only this job, and its consumer must have started it and nothing else.
  */
-CREATE OR REPLACE FUNCTION queen._has_failed(r queen.log_consumers) RETURNS boolean
+CREATE OR REPLACE FUNCTION queen._has_failed(r_cursor queen.log_consumers) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    IF r.batch_retry_count > 0 AND r.failed_offset > r.committed
-       OR r.last_error_offset > r.committed AND NOT starts_with(r.last_error, 'the lease expired') THEN
+    IF r_cursor.batch_retry_count > 0 AND r_cursor.failed_offset > r_cursor.committed
+       OR r_cursor.last_error_offset > r_cursor.committed AND NOT starts_with(r_cursor.last_error, 'the lease expired') THEN
         RETURN true;
-    ELSIF r.worker_id IS NULL THEN
+    ELSIF r_cursor.worker_id IS NULL THEN
         RETURN false;
     END IF;
-    RETURN r.lease_timed_out IS TRUE OR NOT r.lease_ahead AND r.lease_shared IS NOT TRUE
-        AND (r.worker_id COLLATE "C" IN (r.stopping_lease_id, r.awaited_lease_id)) IS NOT TRUE
-        AND CASE WHEN queen._is_open_lease(r.worker_id) THEN queen._lease_length(r.worker_id) = 1
-            ELSE (r.lease_conflated OR r.attempt_offset = r.batch_end)
-                AND NOT EXISTS (SELECT FROM queen.log_lease_members m WHERE m.lease_id = r.worker_id) END;
+    RETURN r_cursor.lease_timed_out IS TRUE OR NOT r_cursor.lease_ahead AND r_cursor.lease_shared IS NOT TRUE
+        AND (r_cursor.worker_id COLLATE "C" IN (r_cursor.stopping_lease_id, r_cursor.awaited_lease_id)) IS NOT TRUE
+        AND CASE WHEN queen._is_open_lease(r_cursor.worker_id) THEN queen._lease_length(r_cursor.worker_id) = 1
+            ELSE (r_cursor.lease_conflated OR r_cursor.attempt_offset = r_cursor.batch_end)
+                AND NOT EXISTS (SELECT FROM queen.log_lease_members m WHERE m.lease_id = r_cursor.worker_id) END;
 END $$;
 
 /*
@@ -34,32 +34,34 @@ END $$;
  *
  * Locks:     the caller holds the cursor, or the open message for which it stands. Its lease has ended or expired.
  */
-CREATE OR REPLACE FUNCTION queen._end_late_job(r queen.log_consumers, p_queue_id uuid) RETURNS queen.log_consumers
+CREATE OR REPLACE FUNCTION queen._end_late_job(r_cursor queen.log_consumers, p_queue_id uuid) RETURNS queen.log_consumers
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_offset bigint := CASE WHEN r.lease_conflated THEN greatest(r.attempt_offset, r.attempt_end) ELSE r.attempt_offset END;
+    v_offset bigint := CASE WHEN r_cursor.lease_conflated THEN greatest(r_cursor.attempt_offset, r_cursor.attempt_end)
+        ELSE r_cursor.attempt_offset END;
     v_has_failed boolean;
 BEGIN
     -- A loop, because a conflating group falls back on an earlier message if the latest one is canceled.
-    WHILE r.attempt_count > 0 AND v_offset >= r.attempt_offset AND v_offset > r.committed LOOP
-        IF NOT (queen._is_being_canceled(p_queue_id, r.partition_id, v_offset)
-            OR queen._is_canceled(r.partition_id, r.consumer_group, v_offset)) THEN
-            EXIT WHEN NOT queen._is_too_late(r.partition_id, r.consumer_group, v_offset, clock_timestamp());
-            v_has_failed := coalesce(v_has_failed, queen._has_failed(r));
-            IF r.worker_id IS NOT NULL THEN
-                r := queen._expire_lease(r, p_queue_id, p_single => false); -- without blame, so that the job ends only once
+    WHILE r_cursor.attempt_count > 0 AND v_offset >= r_cursor.attempt_offset AND v_offset > r_cursor.committed LOOP
+        IF NOT (queen._is_being_canceled(p_queue_id, r_cursor.partition_id, v_offset)
+            OR queen._is_canceled(r_cursor.partition_id, r_cursor.consumer_group, v_offset)) THEN
+            EXIT WHEN NOT queen._is_too_late(r_cursor.partition_id, r_cursor.consumer_group, v_offset, clock_timestamp());
+            v_has_failed := coalesce(v_has_failed, queen._has_failed(r_cursor));
+            IF r_cursor.worker_id IS NOT NULL THEN
+                r_cursor := queen._expire_lease(r_cursor, p_queue_id, p_single => false); -- without blame, so that the job ends only once
             END IF;
-            IF v_has_failed AND r.last_error IS NOT NULL AND r.last_error_offset > r.committed THEN
-                PERFORM queen._record_failure(r, v_offset, r.last_error, CASE WHEN r.failed_offset = v_offset THEN r.last_stack END,
+            IF v_has_failed AND r_cursor.last_error IS NOT NULL AND r_cursor.last_error_offset > r_cursor.committed THEN
+                PERFORM queen._record_failure(r_cursor, v_offset, r_cursor.last_error,
+                    CASE WHEN r_cursor.failed_offset = v_offset THEN r_cursor.last_stack END,
                     p_keep => (SELECT queen._keeps_dead_letters(q) FROM queen.queues q WHERE q.id = p_queue_id));
-                r.total_consumed := r.total_consumed + v_offset - r.committed;
-                RETURN queen._after_offset(r, v_offset);
+                r_cursor.total_consumed := r_cursor.total_consumed + v_offset - r_cursor.committed;
+                RETURN queen._after_offset(r_cursor, v_offset);
             END IF;
-            PERFORM queen._cancel_late_job(p_queue_id, r.partition_id, r.consumer_group, v_offset);
+            PERFORM queen._cancel_late_job(p_queue_id, r_cursor.partition_id, r_cursor.consumer_group, v_offset);
         END IF;
         v_offset := v_offset - 1;
     END LOOP;
-    RETURN r;
+    RETURN r_cursor;
 END $$;
 
 -- Does the same for a locked open message whose expiry has passed, and deletes its row.
@@ -78,13 +80,13 @@ CREATE OR REPLACE FUNCTION queen._end_late_batch(r_cursor queen.log_consumers, p
 RETURNS queen.log_consumers
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r queen.log_consumers := CASE WHEN greatest(r_cursor.attempt_offset,
+    r_after queen.log_consumers := CASE WHEN greatest(r_cursor.attempt_offset,
         CASE WHEN r_cursor.lease_conflated THEN r_cursor.attempt_end END) >= p_log_start
         THEN queen._end_late_job(r_cursor, p_queue_id) ELSE r_cursor END;
 BEGIN
-    IF r.committed > r_cursor.committed THEN
-        r.skipped := queen._unreported(r_cursor, p_log_start);
-        PERFORM queen._store_cursor(r);
+    IF r_after.committed > r_cursor.committed THEN
+        r_after.skipped := queen._unreported(r_cursor, p_log_start);
+        PERFORM queen._store_cursor(r_after);
     END IF;
-    RETURN r;
+    RETURN r_after;
 END $$;

@@ -17,10 +17,10 @@ DECLARE
     v_count integer;
 BEGIN
     INSERT INTO queen.log_consumers (partition_id, consumer_group, committed, first_received, skipped, created_at)
-    SELECT u.id, p_group, n.at - 1, n.at, p_skipped, coalesce(p_created_at, clock_timestamp())
-    FROM (SELECT unnest(p_ids) AS id, unnest(p_positions) AS committed) u CROSS JOIN LATERAL (
-        SELECT greatest(u.committed + 1, CASE WHEN u.committed < 0 AND EXISTS (SELECT FROM queen.used_offsets)
-            THEN (SELECT p.first_offset FROM queen.log_partitions p WHERE p.id = u.id) END) OFFSET 0) n (at)
+    SELECT given.id, p_group, first_message.at - 1, first_message.at, p_skipped, coalesce(p_created_at, clock_timestamp())
+    FROM (SELECT unnest(p_ids) AS id, unnest(p_positions) AS committed) given CROSS JOIN LATERAL (
+        SELECT greatest(given.committed + 1, CASE WHEN given.committed < 0 AND EXISTS (SELECT FROM queen.used_offsets)
+            THEN (SELECT p.first_offset FROM queen.log_partitions p WHERE p.id = given.id) END) OFFSET 0) first_message (at)
     ON CONFLICT (partition_id, consumer_group) DO NOTHING;
     GET DIAGNOSTICS v_count = ROW_COUNT;
     RETURN v_count;
@@ -44,40 +44,41 @@ CREATE OR REPLACE FUNCTION queen._move_cursors(
 ) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r record;
+    r_moved record;
 BEGIN
-    PERFORM queen._skip_open(u.id, p_group, -1, 9223372036854775807, p_skipped_to => u.position)
-    FROM unnest(p_ids, p_positions) u (id, position)
+    PERFORM queen._skip_open(target.id, p_group, p_from => -1, p_to => queen._max_offset(), p_skipped_to => target.position)
+    FROM unnest(p_ids, p_positions) target (id, position)
     WHERE p_kafka_metadata IS NULL AND (
-        SELECT true FROM queen.log_open_messages m WHERE m.partition_id = u.id AND m.consumer_group = p_group LIMIT 1);
+        SELECT true FROM queen.log_open_messages m WHERE m.partition_id = target.id AND m.consumer_group = p_group LIMIT 1);
     WITH moved AS (
         UPDATE queen.log_consumers c
-        SET committed = u.position, kafka_metadata = u.metadata, kafka_offset = u.outside, kafka_leader_epoch = u.epoch,
-            kafka_offset_at = CASE WHEN u.outside IS NOT NULL THEN u.position END,
-            first_received = least(coalesce(c.first_received, 0), u.position + 1),
-            total_consumed = c.total_consumed + CASE WHEN u.metadata IS NULL THEN 0 ELSE greatest(u.position - o.first_passed + 1, 0) END,
-            sought_past = nullif(c.sought_past * queen._offsets(p.log_start, u.position), '{}'),
+        SET committed = target.position, kafka_metadata = target.metadata, kafka_offset = target.outside, kafka_leader_epoch = target.epoch,
+            kafka_offset_at = CASE WHEN target.outside IS NOT NULL THEN target.position END,
+            first_received = least(coalesce(c.first_received, 0), target.position + 1),
+            total_consumed = c.total_consumed
+                + CASE WHEN target.metadata IS NULL THEN 0 ELSE greatest(target.position - old_cursor.first_passed + 1, 0) END,
+            sought_past = nullif(c.sought_past * queen._offsets(part.log_start, target.position), '{}'),
             batch_end = NULL, worker_id = NULL, lease_expires_at = NULL, lease_acquired_at = NULL, lease_conflated = false,
             batch_retry_count = 0, attempt_offset = NULL, attempt_count = 0, retry_at = NULL, completed_lease_id = NULL,
             isolated_to = NULL, expired_offset = NULL, skipped = NULL, last_error = NULL, last_stack = NULL, handling = NULL,
             next_due = NULL
         FROM (SELECT unnest(p_ids) AS id, unnest(p_positions) AS position, unnest(p_kafka_metadata) AS metadata,
-            unnest(p_kafka_offsets) AS outside, unnest(p_kafka_epochs) AS epoch) u
-        CROSS JOIN LATERAL (SELECT x.log_start FROM queen.log_partitions x WHERE x.id = u.id OFFSET 0) p
+            unnest(p_kafka_offsets) AS outside, unnest(p_kafka_epochs) AS epoch) target
+        CROSS JOIN LATERAL (SELECT x.log_start FROM queen.log_partitions x WHERE x.id = target.id OFFSET 0) part
         CROSS JOIN LATERAL (
-            SELECT x.ctid, x AS earlier, greatest(x.committed + 1, p.log_start) AS first_passed FROM queen.log_consumers x
-            WHERE x.partition_id = u.id AND x.consumer_group = p_group OFFSET 0) o
-        WHERE c.ctid = o.ctid
-        RETURNING u.id, u.position, u.metadata IS NULL OR u.position < (o.earlier).committed AS restarts,
-            CASE WHEN u.metadata IS NULL AND o.first_passed <= u.position
-                THEN queen._run_outcome(o.earlier, o.first_passed, u.position, 'skipped') END AS skipped
+            SELECT x.ctid, x AS earlier, greatest(x.committed + 1, part.log_start) AS first_passed FROM queen.log_consumers x
+            WHERE x.partition_id = target.id AND x.consumer_group = p_group OFFSET 0) old_cursor
+        WHERE c.ctid = old_cursor.ctid
+        RETURNING target.id, target.position, target.metadata IS NULL OR target.position < (old_cursor.earlier).committed AS restarts,
+            CASE WHEN target.metadata IS NULL AND old_cursor.first_passed <= target.position
+                THEN queen._run_outcome(old_cursor.earlier, old_cursor.first_passed, target.position, 'skipped') END AS skipped
     )
     SELECT count(*) AS cursors, array_agg(m.id) FILTER (WHERE m.restarts) AS ids,
         array_agg(m.position) FILTER (WHERE m.restarts) AS positions,
         array_agg(m.skipped) FILTER (WHERE (m.skipped).state IS NOT NULL) AS skipped
-    INTO r FROM moved m;
-    PERFORM queen._forget_endings(p_group, r.ids, r.positions), queen._record_outcomes(r.skipped);
-    RETURN r.cursors;
+    INTO r_moved FROM moved m;
+    PERFORM queen._forget_endings(p_group, r_moved.ids, r_moved.positions), queen._record_outcomes(r_moved.skipped);
+    RETURN r_moved.cursors;
 END $$;
 
 /*
@@ -106,35 +107,35 @@ BEGIN
 END $$;
 
 -- Moves a locked cursor past a message that an operator has given up on. The caller records the failure.
-CREATE OR REPLACE FUNCTION queen._pass_given_up(r queen.log_consumers, p_offset bigint) RETURNS void
+CREATE OR REPLACE FUNCTION queen._pass_given_up(r_cursor queen.log_consumers, p_offset bigint) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    PERFORM queen._cancel_expired(r, p_offset);
-    r := queen._after_offset(r, p_offset);
-    IF (r.lease_conflated AND r.attempt_offset > p_offset) IS NOT TRUE THEN
-        r.attempt_offset := NULL;
-        r.attempt_count := 0;
+    PERFORM queen._cancel_expired(r_cursor, p_offset);
+    r_cursor := queen._after_offset(r_cursor, p_offset);
+    IF (r_cursor.lease_conflated AND r_cursor.attempt_offset > p_offset) IS NOT TRUE THEN
+        r_cursor.attempt_offset := NULL;
+        r_cursor.attempt_count := 0;
     END IF;
-    r.isolated_to := NULL;
-    r.handling := NULL;
-    PERFORM queen._store_cursor(r);
+    r_cursor.isolated_to := NULL;
+    r_cursor.handling := NULL;
+    PERFORM queen._store_cursor(r_cursor);
 END $$;
 
 -- Moves a locked cursor forward to an offset, past messages that are deleted, unreadable or for another group.
-CREATE OR REPLACE FUNCTION queen._pass_unreceived(r queen.log_consumers, p_offset bigint, p_log_start bigint) RETURNS void
+CREATE OR REPLACE FUNCTION queen._pass_unreceived(r_cursor queen.log_consumers, p_offset bigint, p_log_start bigint) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    IF r.committed < p_offset THEN
-        r.skipped := queen._unreported(r, p_log_start);
-        r.committed := p_offset;
-        PERFORM queen._store_cursor(r);
+    IF r_cursor.committed < p_offset THEN
+        r_cursor.skipped := queen._unreported(r_cursor, p_log_start);
+        r_cursor.committed := p_offset;
+        PERFORM queen._store_cursor(r_cursor);
     END IF;
 END $$;
 
 -- Returns how many deleted messages the next delivery must report once a cursor has reached the log start, or NULL.
-CREATE OR REPLACE FUNCTION queen._unreported(r queen.log_consumers, p_log_start bigint) RETURNS bigint
+CREATE OR REPLACE FUNCTION queen._unreported(r_cursor queen.log_consumers, p_log_start bigint) RETURNS bigint
 LANGUAGE sql IMMUTABLE AS $$
-    SELECT nullif(coalesce(r.skipped, 0) + greatest(p_log_start - r.committed - 1, 0), 0)
+    SELECT nullif(coalesce(r_cursor.skipped, 0) + greatest(p_log_start - r_cursor.committed - 1, 0), 0)
 $$;
 
 /*

@@ -20,31 +20,32 @@ DECLARE
     v_until timestamptz := p_slices[1].lease_expires_at;
     v_leases text[]; -- in the order of r_pop.workers, if that has a name for each
     v_due_slices integer[] := '{}';
-    v_n integer := 0;
+    v_partitions integer := 0;
     -- These have an element for each partition.
-    v_ids uuid[];
-    v_tids tid[]; -- only a new batch knows the cursor's current place
-    v_ends bigint[];
-    v_new bigint[];
+    v_partition_ids uuid[];
+    v_cursor_tids tid[]; -- only a new batch knows the cursor's current place
+    v_last_offsets bigint[];
+    v_new_counts bigint[];
 BEGIN
+    -- Sum up the batches for each partition.
     FOR i IN 1..cardinality(p_batches) LOOP
         CONTINUE WHEN p_last_slices[i] IS NULL;
         r_batch := p_batches[i];
         v_previous := v_slice;
         v_slice := p_last_slices[i];
-        CONTINUE WHEN r_batch.kind IS NULL;
-        IF r_batch.partition_id IS DISTINCT FROM v_ids[v_n] THEN
-            v_n := v_n + 1;
-            v_ids[v_n] := r_batch.partition_id;
-            v_new[v_n] := 0;
+        CONTINUE WHEN queen._is_ordered_batch(r_batch);
+        IF r_batch.partition_id IS DISTINCT FROM v_partition_ids[v_partitions] THEN
+            v_partitions := v_partitions + 1;
+            v_partition_ids[v_partitions] := r_batch.partition_id;
+            v_new_counts[v_partitions] := 0;
         END IF;
         IF r_batch.kind = 'due' THEN
             v_due_slices := array_append(v_due_slices, v_slice);
         ELSE
-            v_tids[v_n] := r_batch.cursor_tid;
-            v_ends[v_n] := p_slices[v_slice].last_offset;
+            v_cursor_tids[v_partitions] := r_batch.cursor_tid;
+            v_last_offsets[v_partitions] := p_slices[v_slice].last_offset;
             FOR j IN v_previous + 1..v_slice LOOP -- a batch with gaps can have fewer messages than it says
-                v_new[v_n] := v_new[v_n] + cardinality(p_slices[j].payloads);
+                v_new_counts[v_partitions] := v_new_counts[v_partitions] + cardinality(p_slices[j].payloads);
             END LOOP;
         END IF;
     END LOOP;
@@ -52,6 +53,7 @@ BEGIN
         v_leases := (queen._slice_leases(p_slices)).lease_ids;
     END IF;
 
+    -- Lease the due messages, and then the new ones.
     IF v_due_slices <> '{}' AND r_pop.auto_ack THEN
         DELETE FROM queen.log_open_messages m
         USING unnest(v_due_slices) i
@@ -69,7 +71,7 @@ BEGIN
             WHERE x.partition_id = p_slices[i].partition_id AND x.consumer_group = r_pop.consumer_group
               AND x."offset" = p_slices[i].first_offset);
     END IF;
-    IF v_ends IS NOT NULL AND r_pop.auto_ack IS NOT TRUE THEN
+    IF v_last_offsets IS NOT NULL AND r_pop.auto_ack IS NOT TRUE THEN
         INSERT INTO queen.log_open_messages (partition_id, consumer_group, "offset", lease_id, due_at, leased_at,
             lease_ahead, lease_shared, token_position, worker_name)
         SELECT m.partition_id, r_pop.consumer_group, m.at, m.lease_id, v_until, p_now, r_pop.lease_ahead IS TRUE,
@@ -78,16 +80,17 @@ BEGIN
         FROM queen._slice_messages(p_slices) m
         WHERE m.is_open AND m.slice <> ALL (v_due_slices);
     END IF;
-    -- next_due must not stay in the past, or every pop would look for due messages.
+
+    -- Move the cursors. next_due must not stay in the past, or every pop would look for due messages.
     UPDATE queen.log_consumers c
-    SET committed = greatest(c.committed, v_ends[i]), total_consumed = c.total_consumed + v_new[i], claimed_at = p_now,
+    SET committed = greatest(c.committed, v_last_offsets[i]), total_consumed = c.total_consumed + v_new_counts[i], claimed_at = p_now,
         lease_acquired_at = CASE WHEN r_pop.auto_ack IS NOT TRUE THEN p_now END,
         skipped = NULL, next_due = CASE WHEN c.next_due <= p_now
             THEN queen._first_due(c.partition_id, c.consumer_group, c.next_due) ELSE least(c.next_due, v_until) END
-    FROM (SELECT generate_series(1, v_n) AS i) n
-    WHERE c.ctid = coalesce(v_tids[i], (
+    FROM (SELECT generate_series(1, v_partitions) AS i) n
+    WHERE c.ctid = coalesce(v_cursor_tids[i], (
         SELECT x.ctid FROM queen.log_consumers x
-        WHERE x.partition_id = v_ids[i] AND x.consumer_group = r_pop.consumer_group));
+        WHERE x.partition_id = v_partition_ids[i] AND x.consumer_group = r_pop.consumer_group));
 END $$;
 
 -- Returns the offset and lease of each message in slices. slice is the position of its slice. The function is inlined.
@@ -112,7 +115,7 @@ DECLARE
     v_lease text;
 BEGIN
     FOREACH r_slice IN ARRAY p_slices LOOP
-        FOR i IN 1..CASE WHEN r_slice.due_in_seconds IS NULL THEN 1 ELSE cardinality(r_slice.payloads) END LOOP
+        FOR i IN 1..CASE WHEN queen._is_open_slice(r_slice) THEN cardinality(r_slice.payloads) ELSE 1 END LOOP
             v_lease := queen._message_lease(r_slice.lease_id, coalesce(r_slice.offsets[i], r_slice.first_offset + i - 1));
             CONTINUE WHEN r_slice.partition_id = partition_ids[cardinality(partition_ids)]
                 AND v_lease = lease_ids[cardinality(lease_ids)];

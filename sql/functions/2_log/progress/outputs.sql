@@ -124,20 +124,21 @@ DECLARE
     v_count integer;
 BEGIN
     DELETE FROM queen.kv k WHERE k.ctid = ANY (ARRAY(
-        SELECT l.ctid FROM unnest(p_ids, p_from, p_below) u (id, first, below)
+        SELECT locked.ctid FROM unnest(p_ids, p_from, p_below) span (id, first, below)
         CROSS JOIN LATERAL (
-            SELECT (SELECT q.tenant_id FROM queen.queues q WHERE q.id = p.queue_id), queen._output_key(u.id, coalesce(u.first, 0),
-                p_group => NULL),
-                CASE WHEN coalesce(u.first, u.below) IS NULL THEN concat('output/', u.id, '0')
-                    ELSE queen._output_key(u.id, coalesce(u.below, 9223372036854775807), p_group => NULL) END
-            FROM queen.log_partitions p WHERE p.id = u.id
+            SELECT (SELECT q.tenant_id FROM queen.queues q WHERE q.id = p.queue_id),
+                queen._output_key(span.id, coalesce(span.first, 0), p_group => NULL),
+                CASE WHEN coalesce(span.first, span.below) IS NULL THEN concat('output/', span.id, '0')
+                    ELSE queen._output_key(span.id, coalesce(span.below, queen._max_offset()), p_group => NULL) END
+            FROM queen.log_partitions p WHERE p.id = span.id
             OFFSET 0
-        ) b (tenant_id, low, high)
+        ) keys (tenant_id, low, high)
         CROSS JOIN LATERAL (
             SELECT x.ctid FROM queen.kv x
-            WHERE x.tenant_id = b.tenant_id AND x.namespace = 'regent.jobs' AND x.key >= b.low COLLATE "C" AND x.key < b.high COLLATE "C"
-              AND (substr(x.key, length(b.low) + 1) <> p_group) IS NOT TRUE
-            FOR UPDATE SKIP LOCKED) l
+            WHERE x.tenant_id = keys.tenant_id AND x.namespace = 'regent.jobs'
+              AND x.key >= keys.low COLLATE "C" AND x.key < keys.high COLLATE "C"
+              AND (substr(x.key, length(keys.low) + 1) <> p_group) IS NOT TRUE
+            FOR UPDATE SKIP LOCKED) locked
         LIMIT p_max));
     GET DIAGNOSTICS v_count = ROW_COUNT;
     RETURN v_count;

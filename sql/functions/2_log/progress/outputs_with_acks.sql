@@ -17,25 +17,25 @@ BEGIN
         PERFORM queen._raise('QN400', 'p_outputs must be an array', 'p_outputs');
     END IF;
     RETURN ARRAY(
-        SELECT ROW(d.item, queen._output_key(u.partition_id, u."offset", u.consumer_group),
-            d.delivery || CASE
-                WHEN queen._is_too_large_value(u.output, q.encryption_enabled) THEN '{"error": "the output is larger than 64 KiB"}'
-                WHEN q.encryption_enabled AND u.output IS NOT NULL AND NOT queen._are_envelopes(ARRAY[u.output])
+        SELECT ROW(delivered.item, queen._output_key(sent.partition_id, sent."offset", sent.consumer_group),
+            delivered.delivery || CASE
+                WHEN queen._is_too_large_value(sent.output, queue.encryption_enabled) THEN '{"error": "the output is larger than 64 KiB"}'
+                WHEN queue.encryption_enabled AND sent.output IS NOT NULL AND NOT queen._are_envelopes(ARRAY[sent.output])
                     THEN '{"error": "the queue is encrypted, but the output was not"}'
-                ELSE jsonb_strip_nulls(jsonb_build_object('output', u.output, 'error', queen._clip_error(u.error, 1000))) END,
-            CASE WHEN NOT q.records_completions THEN v_now + interval '24 hours' END)::queen._accepted_output
+                ELSE jsonb_strip_nulls(jsonb_build_object('output', sent.output, 'error', queen._clip_error(sent.error, 1000))) END,
+            CASE WHEN NOT queue.records_completions THEN v_now + interval '24 hours' END)::queen._accepted_output
         FROM jsonb_to_recordset(p_outputs)
-            u (item integer, partition_id uuid, consumer_group text, lease_id text, "offset" bigint, output text, error text)
+            sent (item integer, partition_id uuid, consumer_group text, lease_id text, "offset" bigint, output text, error text)
         CROSS JOIN LATERAL (
             SELECT x.tenant_id, x.encryption_enabled, x.records_completions FROM queen.queues x
-            WHERE x.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = u.partition_id) OFFSET 0) q
+            WHERE x.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = sent.partition_id) OFFSET 0) queue
         CROSS JOIN LATERAL (
-            SELECT coalesce(u.item, -1) AS item, x.delivery
-            FROM queen._live_delivery(u.partition_id, u.consumer_group, u."offset", u.lease_id, v_now) x
+            SELECT coalesce(sent.item, -1) AS item, x.delivery
+            FROM queen._live_delivery(sent.partition_id, sent.consumer_group, sent."offset", sent.lease_id, v_now) x
             UNION ALL
-            SELECT NULL, queen._reserved_delivery(p_tenant_id, u.partition_id, u.consumer_group, u."offset", u.lease_id)
-            LIMIT 1) d
-        WHERE q.tenant_id = p_tenant_id AND d.delivery IS NOT NULL);
+            SELECT NULL, queen._reserved_delivery(p_tenant_id, sent.partition_id, sent.consumer_group, sent."offset", sent.lease_id)
+            LIMIT 1) delivered
+        WHERE queue.tenant_id = p_tenant_id AND delivered.delivery IS NOT NULL);
 END $$;
 
 /*

@@ -21,10 +21,10 @@ BEGIN
 END $$;
 
 -- Returns the outcome for _record_retries with which a run of jobs is postponed until p_due_at.
-CREATE OR REPLACE FUNCTION queen._postponement(r queen._job_outcome, p_due_at timestamptz) RETURNS queen._job_outcome
+CREATE OR REPLACE FUNCTION queen._postponement(r_outcome queen._job_outcome, p_due_at timestamptz) RETURNS queen._job_outcome
 LANGUAGE plpgsql IMMUTABLE AS $$
 BEGIN
-    r.state := 'postponed';
-    r.started_at := p_due_at;
-    RETURN r;
+    r_outcome.state := 'postponed';
+    r_outcome.started_at := p_due_at;
+    RETURN r_outcome;
 END $$;

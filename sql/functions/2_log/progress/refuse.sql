@@ -7,7 +7,7 @@
  * Locks:     the caller holds the cursor.
  */
 CREATE OR REPLACE FUNCTION queen._refuse_in_order(
-    c queen.log_consumers,
+    r_cursor queen.log_consumers,
     p_offset bigint,
     p_lease_id text,
     p_error text,
@@ -18,21 +18,23 @@ DECLARE
     v_now timestamptz := clock_timestamp();
     v_continues boolean;
 BEGIN
-    IF (c.worker_id = p_lease_id COLLATE "C" AND c.lease_expires_at > v_now AND p_offset > c.committed
-        AND p_offset <= c.batch_end) IS NOT TRUE THEN
+    IF (r_cursor.worker_id = p_lease_id COLLATE "C" AND r_cursor.lease_expires_at > v_now AND p_offset > r_cursor.committed
+        AND p_offset <= r_cursor.batch_end) IS NOT TRUE THEN
         RETURN NULL;
     END IF;
     -- A seek removes the last error.
-    v_continues := CASE WHEN c.refused_offset > c.committed THEN c.last_error IS NOT NULL
-        ELSE p_offset <= c.refused_to AND NOT EXISTS (
-            SELECT FROM queen._outcome_at(c.partition_id, c.consumer_group, c.refused_offset) o WHERE o.state = 'completed') END;
-    c.refused_at := least(CASE WHEN v_continues THEN c.refused_at END, v_now);
+    v_continues := CASE WHEN r_cursor.refused_offset > r_cursor.committed THEN r_cursor.last_error IS NOT NULL
+        ELSE p_offset <= r_cursor.refused_to AND NOT EXISTS (
+            SELECT FROM queen._outcome_at(r_cursor.partition_id, r_cursor.consumer_group, r_cursor.refused_offset) o
+            WHERE o.state = 'completed') END;
+    r_cursor.refused_at := least(CASE WHEN v_continues THEN r_cursor.refused_at END, v_now);
     UPDATE queen.log_consumers x
-    SET refused_at = c.refused_at, refused_offset = p_offset, last_error = p_error, last_error_offset = p_offset, last_error_at = v_now,
-        refused_to = CASE WHEN v_now >= c.refused_at + make_interval(secs => p_rollout_seconds) THEN x.refused_to
-            ELSE (SELECT h.head_offset FROM queen.partition_head h WHERE h.id = c.partition_id) END
-    WHERE x.partition_id = c.partition_id AND x.consumer_group = c.consumer_group;
-    RETURN c.refused_at;
+    SET refused_at = r_cursor.refused_at, refused_offset = p_offset,
+        last_error = p_error, last_error_offset = p_offset, last_error_at = v_now,
+        refused_to = CASE WHEN v_now >= r_cursor.refused_at + make_interval(secs => p_rollout_seconds) THEN x.refused_to
+            ELSE (SELECT h.head_offset FROM queen.partition_head h WHERE h.id = r_cursor.partition_id) END
+    WHERE x.partition_id = r_cursor.partition_id AND x.consumer_group = r_cursor.consumer_group;
+    RETURN r_cursor.refused_at;
 END $$;
 
 -- Does the same for an open message, and locks it.

@@ -26,7 +26,8 @@ BEGIN
             SELECT m.ctid, m AS message FROM queen.log_open_messages m
             WHERE m.partition_id = ack.partition_id AND m.consumer_group = ack.consumer_group AND m."offset" = ack."offset"
               AND m.lease_id = ack.lease_id COLLATE "C"
-              AND (m.due_at > v_now OR queen._takes_back_start(ack.partition_id, ack."offset", ack."offset", ack.status, ack.retry_after_ms))
+              AND (m.due_at > v_now
+                  OR queen._takes_back_start(ack.partition_id, ack."offset", ack."offset", ack.status, ack.retry_after_ms))
             FOR UPDATE SKIP LOCKED
         ) locked
         -- Only a failure needs the retry options of the queue.

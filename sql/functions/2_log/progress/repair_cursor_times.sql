@@ -31,9 +31,9 @@ BEGIN
             FOR NO KEY UPDATE OF y SKIP LOCKED))
         RETURNING m.partition_id, m.consumer_group, m.due_at
     )
-    UPDATE queen.log_consumers c SET next_due = least(c.next_due, r.due_at)
-    FROM (SELECT d.partition_id, d.consumer_group, min(d.due_at) AS due_at FROM repaired d GROUP BY 1, 2) r
-    WHERE c.partition_id = r.partition_id AND c.consumer_group = r.consumer_group;
+    UPDATE queen.log_consumers c SET next_due = least(c.next_due, earliest.due_at)
+    FROM (SELECT d.partition_id, d.consumer_group, min(d.due_at) AS due_at FROM repaired d GROUP BY 1, 2) earliest
+    WHERE c.partition_id = earliest.partition_id AND c.consumer_group = earliest.consumer_group;
     UPDATE queen.log_outcomes o SET started_at = CASE WHEN o.started_at > p_now THEN p_now ELSE o.started_at END, finished_at = p_now
     WHERE o.ctid = ANY (ARRAY(SELECT x.ctid FROM queen.log_outcomes x WHERE x.finished_at > p_now FOR NO KEY UPDATE SKIP LOCKED));
     UPDATE queen.log_cancellations k SET canceled_at = p_now

@@ -23,19 +23,19 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._last_requested(p_partition_id uuid, p_first bigint, p_last bigint) RETURNS bigint
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    r record := queen._request_times(p_partition_id, p_last);
-    v_latest timestamptz := r.requested_at;
+    r_times record := queen._request_times(p_partition_id, p_last);
+    v_latest timestamptz := r_times.requested_at;
     v_offset bigint := p_last;
 BEGIN
-    IF r.requested_at = r.stored_at
+    IF r_times.requested_at = r_times.stored_at
        OR (SELECT queen._task_group(o.queue_id) FROM queen._owner(p_partition_id) o) IS DISTINCT FROM 'tasks' THEN
         RETURN p_last;
     END IF;
-    WHILE v_offset > p_first AND (r.stored_at <= v_latest) IS NOT TRUE LOOP
+    WHILE v_offset > p_first AND (r_times.stored_at <= v_latest) IS NOT TRUE LOOP
         v_offset := v_offset - 1;
-        r := queen._request_times(p_partition_id, v_offset);
-        IF r.requested_at > v_latest THEN
-            v_latest := r.requested_at;
+        r_times := queen._request_times(p_partition_id, v_offset);
+        IF r_times.requested_at > v_latest THEN
+            v_latest := r_times.requested_at;
             p_last := v_offset;
         END IF;
     END LOOP;
@@ -50,15 +50,15 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._later_request(p_partition_id uuid, p_since timestamptz) RETURNS bigint
 LANGUAGE plpgsql STABLE STRICT AS $$
 DECLARE
-    r record;
+    r_times record;
     v_offset bigint;
     v_log_start bigint;
 BEGIN
     SELECT h.head_offset, h.log_start INTO v_offset, v_log_start FROM queen.partition_head h WHERE h.id = p_partition_id;
     WHILE v_offset >= v_log_start LOOP
-        r := queen._request_times(p_partition_id, v_offset);
-        EXIT WHEN r.stored_at <= p_since;
-        IF r.requested_at > p_since AND queen._requested_offset(p_partition_id, v_offset) = v_offset AND EXISTS (
+        r_times := queen._request_times(p_partition_id, v_offset);
+        EXIT WHEN r_times.stored_at <= p_since;
+        IF r_times.requested_at > p_since AND queen._requested_offset(p_partition_id, v_offset) = v_offset AND EXISTS (
             SELECT FROM queen._states(p_partition_id, 'tasks', v_offset, v_offset, clock_timestamp()) s
             WHERE s.state NOT IN ('canceling', 'canceled', 'skipped', 'unknown')) THEN
             RETURN v_offset;
@@ -72,12 +72,12 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._requested_offset(p_partition_id uuid, p_offset bigint) RETURNS bigint
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    r queen.log_redrives;
+    r_redrive queen.log_redrives;
 BEGIN
     LOOP
-        SELECT * INTO r FROM queen.log_redrives x WHERE x.partition_id = p_partition_id AND x."offset" = p_offset;
-        EXIT WHEN NOT FOUND OR r.origin_partition_id <> p_partition_id OR r.origin_offset NOT BETWEEN 0 AND p_offset - 1;
-        p_offset := r.origin_offset;
+        SELECT * INTO r_redrive FROM queen.log_redrives x WHERE x.partition_id = p_partition_id AND x."offset" = p_offset;
+        EXIT WHEN NOT FOUND OR r_redrive.origin_partition_id <> p_partition_id OR r_redrive.origin_offset NOT BETWEEN 0 AND p_offset - 1;
+        p_offset := r_redrive.origin_offset;
     END LOOP;
     RETURN p_offset;
 END $$;

@@ -22,7 +22,7 @@ BEGIN
     -- An earlier attempt's output stays, because this attempt may still fail.
     PERFORM queen._kv_put(p_tenant_id, 'regent.jobs', v_key,
         coalesce(queen._job_value(p_tenant_id, v_key), '{}') || d.delivery || queen._reservation(p_lease_id, d.expires_at, v_now),
-            p_expires_at => NULL, p_expect => NULL, p_now => v_now)
+        p_expires_at => NULL, p_expect => NULL, p_now => v_now)
     FROM queen._owner(p_partition_id) o, queen._live_delivery(p_partition_id, p_group, p_offset, p_lease_id, v_now) d
     WHERE o.tenant_id = p_tenant_id AND queen._records_completions(o.queue_id);
 END $$;

@@ -45,81 +45,84 @@ CREATE OR REPLACE FUNCTION queen._states(p_partition_id uuid, p_group text, p_fr
 RETURNS TABLE (state text, offsets int8multirange)
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    r record;
-    r_lease record;
-    c queen.log_consumers;
-    v_left int8multirange := queen._offsets(p_from, p_to);
-    v_foreign int8multirange := '{}';
+    r_stored record;
+    r_delivered record;
+    r_cursor queen.log_consumers;
+    v_unassigned int8multirange := queen._offsets(p_from, p_to);
+    v_for_other_groups int8multirange := '{}';
     v_unfinished int8multirange;
     v_expired int8multirange := '{}';
     v_deferred int8multirange := '{}';
     r_rule queen._state_rule;
 BEGIN
     SELECT p AS part, (SELECT x FROM queen.log_consumers x WHERE x.partition_id = p.id AND x.consumer_group = p_group) AS cursor,
-        k.canceled, k.deferred
-    INTO r FROM queen.log_partitions p, (
+        cancellations.canceled, cancellations.deferred
+    INTO r_stored FROM queen.log_partitions p, (
         SELECT coalesce(range_agg(queen._just(x."offset")), '{}') AS canceled,
             range_agg(queen._just(x."offset")) FILTER (WHERE x.mode = 'deferred') AS deferred
         FROM queen.log_cancellations x
-        WHERE x.partition_id = p_partition_id AND x."offset" BETWEEN p_from AND p_to AND x.consumer_group IN ('', p_group)) k
+        WHERE x.partition_id = p_partition_id AND x."offset" BETWEEN p_from AND p_to AND x.consumer_group IN ('', p_group)) cancellations
     WHERE p.id = p_partition_id;
-    c := r.cursor;
-    IF c.partition_id IS NULL THEN
-        c.partition_id := p_partition_id;
-        c.consumer_group := p_group;
-        c.committed := coalesce((
-            SELECT g.committed FROM queen._read_positions(p_partition_id, (r.part).queue_id) g WHERE g.consumer_group = p_group), -1);
-        c.first_received := c.committed + 1;
+    r_cursor := r_stored.cursor;
+    IF r_cursor.partition_id IS NULL THEN -- act as if the group had a cursor at its starting position
+        r_cursor.partition_id := p_partition_id;
+        r_cursor.consumer_group := p_group;
+        r_cursor.committed := coalesce((
+            SELECT g.committed FROM queen._read_positions(p_partition_id, (r_stored.part).queue_id) g
+            WHERE g.consumer_group = p_group), -1);
+        r_cursor.first_received := r_cursor.committed + 1;
     END IF;
-    IF (r.part).restricted_to >= p_from THEN
-        SELECT coalesce(range_agg(queen._just(x."offset")), '{}') INTO v_foreign FROM queen.log_redrives x
-        WHERE x.partition_id = p_partition_id AND x."offset" BETWEEN greatest(p_from, (r.part).log_start) AND p_to
+    IF (r_stored.part).restricted_to >= p_from THEN
+        SELECT coalesce(range_agg(queen._just(x."offset")), '{}') INTO v_for_other_groups FROM queen.log_redrives x
+        WHERE x.partition_id = p_partition_id AND x."offset" BETWEEN greatest(p_from, (r_stored.part).log_start) AND p_to
           AND x.consumer_group <> p_group AND (SELECT s.only_group <> p_group FROM queen._segment_at(p_partition_id, x."offset") s);
     END IF;
-    r_lease := queen._delivered_offsets(c, (r.part).log_start, p_from, p_to, p_now);
-    v_unfinished := (queen._offsets(c.committed + 1, p_to) + r_lease.open) * queen._offsets((r.part).log_start, p_to);
-    IF (r.part).last_gap > c.committed THEN
-        v_unfinished := v_unfinished - queen._gaps(r.part, greatest(p_from, c.committed + 1), p_to);
+    r_delivered := queen._delivered_offsets(r_cursor, (r_stored.part).log_start, p_from, p_to, p_now);
+    v_unfinished := (queen._offsets(r_cursor.committed + 1, p_to) + r_delivered.open) * queen._offsets((r_stored.part).log_start, p_to);
+    IF (r_stored.part).last_gap > r_cursor.committed THEN
+        v_unfinished := v_unfinished - queen._gaps(r_stored.part, greatest(p_from, r_cursor.committed + 1), p_to);
     END IF;
-    IF v_unfinished && v_left THEN
-        v_expired := queen._expired_offsets(c, v_unfinished * v_left, p_now);
+    IF v_unfinished && v_unassigned THEN
+        v_expired := queen._expired_offsets(r_cursor, v_unfinished * v_unassigned, p_now);
     END IF;
-    IF r.deferred IS NOT NULL THEN
-        v_deferred := queen._deferred_offsets(r.part, c, r.deferred, v_unfinished);
+    IF r_stored.deferred IS NOT NULL THEN
+        v_deferred := queen._deferred_offsets(r_stored.part, r_cursor, r_stored.deferred, v_unfinished);
     END IF;
     IF NOT isempty(v_expired) THEN
-        v_deferred := v_deferred + queen._expired_before_hook((r.part).queue_id, p_partition_id, p_group, v_expired - r.canceled);
+        v_deferred := v_deferred
+            + queen._expired_before_hook((r_stored.part).queue_id, p_partition_id, p_group, v_expired - r_stored.canceled);
     END IF;
 
+    -- Each offset gets the state of the first rule that includes it. Between sets of offsets, * is the intersection and + the union.
     FOREACH r_rule IN ARRAY ARRAY[
-        ('redriven to another group', 'unknown', v_foreign),
-        ('canceled during its lease, or before its hook', 'canceling', v_unfinished * r.canceled * r_lease.leased + v_deferred),
-        ('canceled or expired', 'canceled', v_unfinished * r.canceled + v_expired),
-        ('its handler has it', 'running', v_unfinished * r_lease.running),
-        ('leased behind others', 'queued', v_unfinished * r_lease.leased),
-        ('delivered before', 'retrying', v_unfinished * r_lease.retrying),
+        ('redriven to another group', 'unknown', v_for_other_groups),
+        ('canceled during its lease, or before its hook', 'canceling', v_unfinished * r_stored.canceled * r_delivered.leased + v_deferred),
+        ('canceled or expired', 'canceled', v_unfinished * r_stored.canceled + v_expired),
+        ('its handler has it', 'running', v_unfinished * r_delivered.running),
+        ('leased behind others', 'queued', v_unfinished * r_delivered.leased),
+        ('delivered before', 'retrying', v_unfinished * r_delivered.retrying),
         ('any other unfinished one', 'pending', v_unfinished)
     ]::queen._state_rule[] LOOP
         state := r_rule.state;
-        offsets := v_left * r_rule.offsets;
+        offsets := v_unassigned * r_rule.offsets;
         CONTINUE WHEN isempty(offsets);
-        v_left := v_left - offsets;
+        v_unassigned := v_unassigned - offsets;
         RETURN NEXT;
     END LOOP;
-    IF NOT isempty(v_left) THEN
-        RETURN QUERY SELECT * FROM queen._endings(r.part, c, v_left, r.canceled);
+    IF NOT isempty(v_unassigned) THEN
+        RETURN QUERY SELECT * FROM queen._endings(r_stored.part, r_cursor, v_unassigned, r_stored.canceled);
     END IF;
 END $$;
 
 -- Returns how often a cursor's next message has been delivered. As in a pop, deliveries behind another message of a
 -- batch count as one.
 CREATE OR REPLACE FUNCTION queen._deliveries(
-    r_cur queen.log_consumers,
+    r_cursor queen.log_consumers,
     p_next_offset bigint
 ) RETURNS integer
 LANGUAGE sql IMMUTABLE AS $$
-    SELECT CASE WHEN p_next_offset = r_cur.attempt_offset THEN r_cur.attempt_count
-                WHEN p_next_offset BETWEEN r_cur.attempt_offset AND r_cur.attempt_end THEN 1
+    SELECT CASE WHEN p_next_offset = r_cursor.attempt_offset THEN r_cursor.attempt_count
+                WHEN p_next_offset BETWEEN r_cursor.attempt_offset AND r_cursor.attempt_end THEN 1
                 ELSE 0 END
 $$;
 

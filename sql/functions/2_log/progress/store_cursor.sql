@@ -5,26 +5,26 @@
 CREATE OR REPLACE FUNCTION queen._lock_cursor(p_partition_id uuid, p_group text) RETURNS queen.log_consumers
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r queen.log_consumers;
+    r_cursor queen.log_consumers;
 BEGIN
-    SELECT * INTO r FROM queen.log_consumers c WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group FOR UPDATE;
-    RETURN r;
+    SELECT * INTO r_cursor FROM queen.log_consumers c WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group FOR UPDATE;
+    RETURN r_cursor;
 END $$;
 
 -- Writes a cursor that the caller has read under its lock. It cannot start a lease or change the state of the limits.
-CREATE OR REPLACE FUNCTION queen._store_cursor(r queen.log_consumers) RETURNS void
+CREATE OR REPLACE FUNCTION queen._store_cursor(r_cursor queen.log_consumers) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     UPDATE queen.log_consumers c
-    SET committed = r.committed, total_consumed = r.total_consumed, skipped = r.skipped, next_due = r.next_due,
-        batch_end = r.batch_end, worker_id = r.worker_id, lease_expires_at = r.lease_expires_at,
-        completed_lease_id = r.completed_lease_id, retry_at = r.retry_at,
-        attempt_offset = r.attempt_offset, attempt_end = r.attempt_end, attempt_count = r.attempt_count,
-        batch_retry_count = r.batch_retry_count, failed_offset = r.failed_offset, isolated_to = r.isolated_to,
-        expired_offset = r.expired_offset, expired_count = r.expired_count, handling = r.handling,
-        handling_to = r.handling_to, last_error = r.last_error, last_error_offset = r.last_error_offset,
-        last_error_at = r.last_error_at, last_stack = r.last_stack, stalled_since = r.stalled_since
-    WHERE c.partition_id = r.partition_id AND c.consumer_group = r.consumer_group;
+    SET committed = r_cursor.committed, total_consumed = r_cursor.total_consumed, skipped = r_cursor.skipped, next_due = r_cursor.next_due,
+        batch_end = r_cursor.batch_end, worker_id = r_cursor.worker_id, lease_expires_at = r_cursor.lease_expires_at,
+        completed_lease_id = r_cursor.completed_lease_id, retry_at = r_cursor.retry_at,
+        attempt_offset = r_cursor.attempt_offset, attempt_end = r_cursor.attempt_end, attempt_count = r_cursor.attempt_count,
+        batch_retry_count = r_cursor.batch_retry_count, failed_offset = r_cursor.failed_offset, isolated_to = r_cursor.isolated_to,
+        expired_offset = r_cursor.expired_offset, expired_count = r_cursor.expired_count, handling = r_cursor.handling,
+        handling_to = r_cursor.handling_to, last_error = r_cursor.last_error, last_error_offset = r_cursor.last_error_offset,
+        last_error_at = r_cursor.last_error_at, last_stack = r_cursor.last_stack, stalled_since = r_cursor.stalled_since
+    WHERE c.partition_id = r_cursor.partition_id AND c.consumer_group = r_cursor.consumer_group;
 END $$;
 
 /*

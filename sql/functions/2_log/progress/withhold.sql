@@ -47,16 +47,18 @@ END $$;
  *
  * Locks:     the caller holds the cursor.
  */
-CREATE OR REPLACE FUNCTION queen._shorten_lease(c queen.log_consumers, p_queue_id uuid, p_lease_id text, p_last_offset bigint) RETURNS void
+CREATE OR REPLACE FUNCTION queen._shorten_lease(r_cursor queen.log_consumers, p_queue_id uuid, p_lease_id text, p_last_offset bigint)
+RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    IF (c.worker_id = p_lease_id COLLATE "C" AND p_last_offset > c.committed AND p_last_offset < c.batch_end) IS NOT TRUE THEN
+    IF (r_cursor.worker_id = p_lease_id COLLATE "C" AND p_last_offset > r_cursor.committed
+        AND p_last_offset < r_cursor.batch_end) IS NOT TRUE THEN
         RETURN;
-    ELSIF c.token_position IS NOT NULL THEN
-        PERFORM queen._refund_waiting(c, p_queue_id, count(*)::integer)
-        FROM queen._message_offsets(c.partition_id, c.consumer_group, p_last_offset + 1, c.batch_end - p_last_offset) m
-        WHERE m.at <= c.batch_end;
+    ELSIF r_cursor.token_position IS NOT NULL THEN
+        PERFORM queen._refund_waiting(r_cursor, p_queue_id, count(*)::integer)
+        FROM queen._message_offsets(r_cursor.partition_id, r_cursor.consumer_group, p_last_offset + 1, r_cursor.batch_end - p_last_offset) m
+        WHERE m.at <= r_cursor.batch_end;
     END IF;
     UPDATE queen.log_consumers x SET batch_end = p_last_offset, attempt_end = p_last_offset
-    WHERE x.partition_id = c.partition_id AND x.consumer_group = c.consumer_group;
+    WHERE x.partition_id = r_cursor.partition_id AND x.consumer_group = r_cursor.consumer_group;
 END $$;

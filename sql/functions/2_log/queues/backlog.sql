@@ -55,7 +55,8 @@ LANGUAGE sql STABLE AS $$
                 CASE WHEN cursors.has_open THEN queen._count_open_backlog(head.id, p_group, statement_timestamp()) END AS open
             OFFSET 0 -- compute them once
         ) slowest
-        CROSS JOIN LATERAL queen._unread(head.id, head.log_start, head.head_offset, head.removed_frames, slowest.committed, slowest.open) unread
+        CROSS JOIN LATERAL queen._unread(head.id, head.log_start, head.head_offset, head.removed_frames,
+            slowest.committed, slowest.open) unread
         OFFSET 0 -- compute pending once
     ) counted
 $$;

@@ -33,7 +33,8 @@ BEGIN
         r_round := queen._load_round(r_pop, p_restart => true);
         v_now := clock_timestamp();
         IF r_pop.records_completions OR r_pop.unordered THEN
-            RETURN QUERY SELECT i - 1, r_pop.queue_id, a.position, false, 0::float8, 0::float8, false FROM queen._arrivals(r_pop.queue_id) a LIMIT 1;
+            RETURN QUERY SELECT i - 1, r_pop.queue_id, a.position, false, 0::float8, 0::float8, false
+            FROM queen._arrivals(r_pop.queue_id) a LIMIT 1;
         END IF;
         RETURN QUERY
         SELECT i - 1, n.partition_id, n.head_offset, n.leased, n.ready_in_seconds, n.due_in_seconds, n.caught_up
