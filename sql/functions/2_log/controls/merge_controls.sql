@@ -4,7 +4,7 @@
  *
  * Raises:    QN400 with the member as detail.
  */
-CREATE OR REPLACE FUNCTION queen._merge_controls(r queen.group_controls, p_changes jsonb) RETURNS queen.group_controls
+CREATE OR REPLACE FUNCTION queen._merge_controls(r_controls queen.group_controls, p_changes jsonb) RETURNS queen.group_controls
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     PERFORM queen._check_members(p_changes, 'controls', '',
@@ -13,18 +13,18 @@ BEGIN
     IF jsonb_typeof(p_changes -> 'paused') NOT IN ('boolean', 'null') THEN
         PERFORM queen._raise('QN400', 'paused must be true, false or null', 'paused');
     ELSIF p_changes ? 'paused' THEN
-        r.paused_at := CASE WHEN p_changes -> 'paused' = 'true' THEN coalesce(r.paused_at, clock_timestamp()) END;
+        r_controls.paused_at := CASE WHEN p_changes -> 'paused' = 'true' THEN coalesce(r_controls.paused_at, clock_timestamp()) END;
     END IF;
     IF p_changes -> 'maxConcurrency' = 'null' THEN
-        r.max_concurrency := NULL;
+        r_controls.max_concurrency := NULL;
     ELSIF p_changes ? 'maxConcurrency' THEN
-        r.max_concurrency := queen._limit_value(p_changes -> 'maxConcurrency', 'maxConcurrency', 1000000);
+        r_controls.max_concurrency := queen._limit_value(p_changes -> 'maxConcurrency', 'maxConcurrency', 1000000);
     END IF;
     IF p_changes ? 'rateLimit' THEN
-        SELECT v.messages, v.seconds INTO r.rate_messages, r.rate_seconds
+        SELECT v.messages, v.seconds INTO r_controls.rate_messages, r_controls.rate_seconds
         FROM queen._rate_value(p_changes -> 'rateLimit', 'rateLimit') v;
     END IF;
-    RETURN r;
+    RETURN r_controls;
 END $$;
 
 -- Returns the numbers of a rate limit, which are NULL for the JSON null. Raises QN400 for an invalid one.

@@ -7,20 +7,21 @@ LANGUAGE sql STABLE AS $$
 $$;
 
 -- Works like _merge_controls, which has checked the names of the members.
-CREATE OR REPLACE FUNCTION queen._merge_partition_controls(r queen.partition_controls, p_changes jsonb)
+CREATE OR REPLACE FUNCTION queen._merge_partition_controls(r_controls queen.partition_controls, p_changes jsonb)
 RETURNS queen.partition_controls
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     IF p_changes ? 'partitionConcurrency' THEN
-        r.concurrency := CASE WHEN p_changes -> 'partitionConcurrency' <> 'null'
+        r_controls.concurrency := CASE WHEN p_changes -> 'partitionConcurrency' <> 'null'
             THEN queen._limit_value(p_changes -> 'partitionConcurrency', 'partitionConcurrency', 1000) END;
     END IF;
     IF p_changes ? 'partitionRate' THEN
-        SELECT v.messages, v.seconds INTO r.rate_messages, r.rate_seconds
+        SELECT v.messages, v.seconds INTO r_controls.rate_messages, r_controls.rate_seconds
         FROM queen._rate_value(p_changes -> 'partitionRate', 'partitionRate') v;
-        r.rate_added_at := CASE WHEN r.rate_messages IS NOT NULL THEN coalesce(r.rate_added_at, clock_timestamp()) END;
+        r_controls.rate_added_at := CASE WHEN r_controls.rate_messages IS NOT NULL
+            THEN coalesce(r_controls.rate_added_at, clock_timestamp()) END;
     END IF;
-    RETURN r;
+    RETURN r_controls;
 END $$;
 
 /*

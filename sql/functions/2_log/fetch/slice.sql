@@ -5,15 +5,16 @@ RETURNS queen.slice_row
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     r_slice queen.slice_row;
-    v_lo integer := queen._frames_up_to(r_seg.base_offset, r_seg.offsets, p_from - 1) + 1;
-    v_hi integer := queen._frames_up_to(r_seg.base_offset, r_seg.offsets, r_seg.end_offset);
+    -- The elements v_low to v_high of the segment's arrays belong to the slice.
+    v_low integer := queen._frames_up_to(r_seg.base_offset, r_seg.offsets, p_from - 1) + 1;
+    v_high integer := queen._frames_up_to(r_seg.base_offset, r_seg.offsets, r_seg.end_offset);
 BEGIN
-    IF v_hi - v_lo >= p_limit THEN
-        v_hi := coalesce((
+    IF v_high - v_low >= p_limit THEN
+        v_high := coalesce((
             SELECT u.i FROM unnest(r_seg.payloads) WITH ORDINALITY u (payload, i)
-            WHERE u.i >= v_lo AND u.payload IS NOT NULL
-            OFFSET p_limit - 1 LIMIT 1), v_hi);
-    ELSIF v_hi < v_lo THEN
+            WHERE u.i >= v_low AND u.payload IS NOT NULL
+            OFFSET p_limit - 1 LIMIT 1), v_high);
+    ELSIF v_high < v_low THEN
         RETURN r_slice;
     END IF;
     r_slice.partition_id := r_seg.partition_id;
@@ -21,15 +22,15 @@ BEGIN
     r_slice.id_base := r_seg.id_base;
     r_slice.segment_base := r_seg.base_offset;
     r_slice.message_ids := r_seg.message_ids;
-    r_slice.first_offset := coalesce(r_seg.offsets[v_lo], r_seg.base_offset + v_lo - 1);
-    r_slice.last_offset := coalesce(r_seg.offsets[v_hi], r_seg.base_offset + v_hi - 1);
+    r_slice.first_offset := coalesce(r_seg.offsets[v_low], r_seg.base_offset + v_low - 1);
+    r_slice.last_offset := coalesce(r_seg.offsets[v_high], r_seg.base_offset + v_high - 1);
     r_slice.payloads := CASE WHEN cardinality(r_seg.offsets) <> r_seg.frames THEN '{}'
-        ELSE r_seg.payloads[v_lo : v_hi] END;
-    r_slice.transaction_ids := r_seg.transaction_ids[v_lo : v_hi];
-    r_slice.keys := r_seg.keys[v_lo : v_hi];
-    r_slice.headers := r_seg.headers[v_lo : v_hi];
-    r_slice.offsets := r_seg.offsets[v_lo : v_hi];
-    IF queen._is_damaged(r_slice.payloads, r_slice.offsets, v_hi - v_lo + 1) THEN
+        ELSE r_seg.payloads[v_low : v_high] END;
+    r_slice.transaction_ids := r_seg.transaction_ids[v_low : v_high];
+    r_slice.keys := r_seg.keys[v_low : v_high];
+    r_slice.headers := r_seg.headers[v_low : v_high];
+    r_slice.offsets := r_seg.offsets[v_low : v_high];
+    IF queen._is_damaged(r_slice.payloads, r_slice.offsets, v_high - v_low + 1) THEN
         RETURN queen._without_lost(r_slice);
     END IF;
     RETURN r_slice;

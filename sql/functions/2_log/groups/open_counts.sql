@@ -14,13 +14,13 @@ CREATE OR REPLACE FUNCTION queen._count_open(p_partition_id uuid, p_group text, 
 RETURNS queen._open_counts
 LANGUAGE plpgsql STABLE STRICT AS $$
 DECLARE
-    r queen._open_counts;
+    r_counts queen._open_counts;
     v_log_start bigint;
 BEGIN
     PERFORM FROM queen.log_open_messages x WHERE x.partition_id = p_partition_id AND x.consumer_group = p_group
     ORDER BY x."offset" LIMIT 1;
     IF NOT FOUND THEN
-        RETURN ROW(0, 0, 0, 0, NULL, NULL, NULL, NULL)::queen._open_counts;
+        RETURN ROW(0, 0, 0, 0, NULL, NULL, NULL, NULL)::queen._open_counts; -- four counts and four offsets
     END IF;
     v_log_start := (SELECT p.log_start FROM queen.log_partitions p WHERE p.id = p_partition_id);
     SELECT count(*),
@@ -32,7 +32,7 @@ BEGIN
         coalesce(min(m.at) FILTER (WHERE m.leased AND m.stuck_reason <> 'deliveries'),
             min(m.at) FILTER (WHERE m.stored AND m.stuck_reason = 'deliveries')),
         min(m.at) FILTER (WHERE m.last_error IS NOT NULL AND m.stored)
-    INTO r
+    INTO r_counts
     FROM (
         SELECT x."offset" AS at, x.lease_id, x.leased_at, x.last_error, x."offset" >= v_log_start AS stored,
             x.lease_id IS NOT NULL AND x.due_at > p_at AS leased,
@@ -40,7 +40,7 @@ BEGIN
         FROM queen.log_open_messages x
         WHERE x.partition_id = p_partition_id AND x.consumer_group = p_group
     ) m;
-    RETURN r;
+    RETURN r_counts;
 END $$;
 
 /*
@@ -54,14 +54,14 @@ CREATE OR REPLACE FUNCTION queen._count_open_backlog(p_partition_id uuid, p_grou
 RETURNS queen._open_counts
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    r queen._open_counts;
+    r_counts queen._open_counts;
     r_counted record;
 BEGIN
     PERFORM FROM queen.log_open_messages x WHERE x.partition_id = p_partition_id ORDER BY x.consumer_group, x."offset" LIMIT 1;
     IF NOT FOUND THEN
-        r.pending := 0;
-        r.processing := 0;
-        RETURN r;
+        r_counts.pending := 0;
+        r_counts.processing := 0;
+        RETURN r_counts;
     END IF;
     SELECT min(p.log_start) AS log_start, min(g.committed) AS committed, array_agg(g.consumer_group) AS groups
     INTO r_counted
@@ -71,7 +71,7 @@ BEGIN
     SELECT count(DISTINCT m."offset") FILTER (WHERE c.counted AND m."offset" <= r_counted.committed),
         count(*) FILTER (WHERE m.lease_id IS NOT NULL AND m.due_at > p_at),
         min(m."offset") FILTER (WHERE c.counted)
-    INTO r.pending, r.processing, r.first_offset
+    INTO r_counts.pending, r_counts.processing, r_counts.first_offset
     FROM (
         SELECT k.consumer_group, k.consumer_group = ANY (r_counted.groups) AS counted FROM queen.log_consumers k
         WHERE k.partition_id = p_partition_id AND k.consumer_group = coalesce(p_group, k.consumer_group)
@@ -83,7 +83,7 @@ BEGIN
           AND x."offset" >= r_counted.log_start
         OFFSET 0
     ) m;
-    RETURN r;
+    RETURN r_counts;
 END $$;
 
 -- Returns the lowest offset that a cursor has open and that is still stored, or NULL. This takes one index lookup.
@@ -131,27 +131,27 @@ RETURNS queen.log_consumers
 LANGUAGE plpgsql STABLE STRICT AS $$
 DECLARE
     v_offset bigint := coalesce(r_open.stuck_offset, r_open.first_offset, r_open.lease_offset);
-    r queen.log_consumers;
+    r_reported queen.log_consumers;
     r_other queen.log_consumers;
 BEGIN
     IF v_offset IS NULL OR r_cursor.lease_expires_at > p_at THEN
         RETURN r_cursor;
     END IF;
-    r := queen._open_cursor(r_cursor.partition_id, r_cursor.consumer_group, r_cursor.next_due, v_offset);
-    IF r_open.stuck_offset IS NULL OR (r.lease_expires_at > p_at) IS NOT TRUE THEN
-        r_other := queen._open_cursor(r.partition_id, r.consumer_group, r_cursor.next_due, r_open.lease_offset);
-        r.worker_id := r_other.worker_id;
-        r.worker_name := r_other.worker_name;
-        r.lease_acquired_at := r_other.lease_acquired_at;
-        r.lease_expires_at := r_other.lease_expires_at;
-        r.lease_timed_out := NULL;
-        r.stalled_since := NULL;
+    r_reported := queen._open_cursor(r_cursor.partition_id, r_cursor.consumer_group, r_cursor.next_due, v_offset);
+    IF r_open.stuck_offset IS NULL OR (r_reported.lease_expires_at > p_at) IS NOT TRUE THEN
+        r_other := queen._open_cursor(r_reported.partition_id, r_reported.consumer_group, r_cursor.next_due, r_open.lease_offset);
+        r_reported.worker_id := r_other.worker_id;
+        r_reported.worker_name := r_other.worker_name;
+        r_reported.lease_acquired_at := r_other.lease_acquired_at;
+        r_reported.lease_expires_at := r_other.lease_expires_at;
+        r_reported.lease_timed_out := NULL;
+        r_reported.stalled_since := NULL;
     END IF;
-    IF r.last_error IS NULL THEN
-        r_other := queen._open_cursor(r.partition_id, r.consumer_group, r_cursor.next_due, r_open.error_offset);
-        r.last_error := r_other.last_error;
-        r.last_error_offset := r_other.last_error_offset;
-        r.last_error_at := r_other.last_error_at;
+    IF r_reported.last_error IS NULL THEN
+        r_other := queen._open_cursor(r_reported.partition_id, r_reported.consumer_group, r_cursor.next_due, r_open.error_offset);
+        r_reported.last_error := r_other.last_error;
+        r_reported.last_error_offset := r_other.last_error_offset;
+        r_reported.last_error_at := r_other.last_error_at;
     END IF;
-    RETURN r;
+    RETURN r_reported;
 END $$;

@@ -81,16 +81,16 @@ CREATE OR REPLACE FUNCTION queen._check_seek_offsets(
 ) RETURNS void
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    r record;
+    r_position record;
 BEGIN
-    SELECT h.log_start, h.head_offset + 1 AS log_end, n.at INTO r
+    SELECT h.log_start, h.head_offset + 1 AS log_end, n.at INTO r_position
     FROM queen.partition_head h
     LEFT JOIN LATERAL queen._read_positions(h.id, p_queue_id) c ON c.consumer_group = p_group
     CROSS JOIN LATERAL queen._next_offset(h.id, h.log_start, h.head_offset, c.finished_to) n
     WHERE h.id = (SELECT p.id FROM queen._named_partition(p_queue_id, p_partition) p);
-    IF p_expected_offset <> r.at THEN
-        PERFORM queen._raise('QN409', format('the group is now at offset %s, not %s', r.at, p_expected_offset));
-    ELSIF p_offset NOT BETWEEN r.log_start AND r.log_end THEN
-        PERFORM queen._raise('QN400', format('offset must be from %s to %s', r.log_start, r.log_end), 'offset');
+    IF p_expected_offset <> r_position.at THEN
+        PERFORM queen._raise('QN409', format('the group is now at offset %s, not %s', r_position.at, p_expected_offset));
+    ELSIF p_offset NOT BETWEEN r_position.log_start AND r_position.log_end THEN
+        PERFORM queen._raise('QN400', format('offset must be from %s to %s', r_position.log_start, r_position.log_end), 'offset');
     END IF;
 END $$;

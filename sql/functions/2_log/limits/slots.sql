@@ -27,18 +27,18 @@ CREATE OR REPLACE FUNCTION queen._usable_slots(r_controls queen.group_controls, 
 RETURNS TABLE (slot integer, next_row integer)
 LANGUAGE sql STABLE AS $$
     -- A slot without a row is free, so each row also stands for the numbers since the previous one.
-    SELECT generate_series(lag(r.slot, 1, 0) OVER (ROWS CURRENT ROW) + 1, r.slot - r.in_use::integer),
-           nullif(r.slot, r_controls.max_concurrency + 1)
+    SELECT generate_series(lag(listed.slot, 1, 0) OVER (ROWS CURRENT ROW) + 1, listed.slot - listed.in_use::integer),
+           nullif(listed.slot, r_controls.max_concurrency + 1)
     FROM (
-        (SELECT l.slot, (l.expires_at > p_now) IS TRUE AS in_use
-         FROM queen._slot_holders(r_controls.queue_id, r_controls.consumer_group) l
-         WHERE l.slot <= r_controls.max_concurrency ORDER BY l.slot)
+        (SELECT holder.slot, (holder.expires_at > p_now) IS TRUE AS in_use
+         FROM queen._slot_holders(r_controls.queue_id, r_controls.consumer_group) holder
+         WHERE holder.slot <= r_controls.max_concurrency ORDER BY holder.slot)
         UNION ALL
         SELECT r_controls.max_concurrency + 1, true
-    ) r
+    ) listed
     OFFSET (
-        SELECT count(*) FROM queen._slot_holders(r_controls.queue_id, r_controls.consumer_group) l
-        WHERE l.slot > r_controls.max_concurrency AND l.expires_at > p_now)
+        SELECT count(*) FROM queen._slot_holders(r_controls.queue_id, r_controls.consumer_group) holder
+        WHERE holder.slot > r_controls.max_concurrency AND holder.expires_at > p_now)
 $$;
 
 /*
@@ -56,32 +56,32 @@ DECLARE
     v_group text := r_controls.consumer_group;
     v_slots integer[] := '{}';
     v_locked boolean;
-    r record;
+    r_usable record;
 BEGIN
     IF NOT p_lock THEN
         RETURN ARRAY(SELECT u.slot FROM queen._usable_slots(r_controls, v_now) u LIMIT p_wanted);
     END IF;
     -- A loop, so that it can stop before a million slots that it cannot have.
-    FOR r IN SELECT u.slot, u.next_row FROM queen._usable_slots(r_controls, v_now) u LOOP
+    FOR r_usable IN SELECT u.slot, u.next_row FROM queen._usable_slots(r_controls, v_now) u LOOP
         EXIT WHEN cardinality(v_slots) >= p_wanted;
-        IF r.slot IS DISTINCT FROM r.next_row THEN
+        IF r_usable.slot IS DISTINCT FROM r_usable.next_row THEN -- the slot has no row yet
             v_locked := queen._try_lock_member(queen._slot_lock(v_queue_id, v_group, 0),
-                queen._slot_lock(v_queue_id, v_group, r.slot), 48);
-            EXIT WHEN v_locked IS NULL AND r.next_row IS NULL;
+                queen._slot_lock(v_queue_id, v_group, r_usable.slot), 48);
+            EXIT WHEN v_locked IS NULL AND r_usable.next_row IS NULL; -- no further slot can be locked either
             CONTINUE WHEN v_locked IS NOT TRUE;
             -- The previous holder of that lock may have just created the row.
             PERFORM FROM queen.group_slots s
-            WHERE s.queue_id = v_queue_id AND s.consumer_group = v_group AND s.slot = r.slot;
+            WHERE s.queue_id = v_queue_id AND s.consumer_group = v_group AND s.slot = r_usable.slot;
             IF NOT FOUND THEN
-                v_slots := array_append(v_slots, r.slot);
+                v_slots := array_append(v_slots, r_usable.slot);
                 CONTINUE;
             END IF;
         END IF;
         PERFORM FROM queen.group_slots s
-        WHERE s.queue_id = v_queue_id AND s.consumer_group = v_group AND s.slot = r.slot
+        WHERE s.queue_id = v_queue_id AND s.consumer_group = v_group AND s.slot = r_usable.slot
         FOR NO KEY UPDATE SKIP LOCKED;
         IF FOUND THEN
-            v_slots := array_append(v_slots, r.slot);
+            v_slots := array_append(v_slots, r_usable.slot);
         END IF;
     END LOOP;
     RETURN v_slots;
@@ -124,11 +124,11 @@ BEGIN
         v_slots := queen._free_slots(r_controls, p_wanted, p_lock => true);
         -- Another pop may have committed just before the lock.
         v_taken := ARRAY(
-            SELECT l.slot FROM queen._slot_holders(r_controls.queue_id, r_controls.consumer_group) l
-            WHERE l.slot BETWEEN v_slots[1] AND v_slots[cardinality(v_slots)]
-              AND l.slot = v_slots[width_bucket(l.slot, v_slots)] -- a binary search
-              AND CASE WHEN l.expires_at IS NULL THEN false WHEN l.expires_at > clock_timestamp() THEN true
-                  ELSE NOT queen._has_ended(l.lease_id, l.partition_id, r_controls.consumer_group) END);
+            SELECT holder.slot FROM queen._slot_holders(r_controls.queue_id, r_controls.consumer_group) holder
+            WHERE holder.slot BETWEEN v_slots[1] AND v_slots[cardinality(v_slots)]
+              AND holder.slot = v_slots[width_bucket(holder.slot, v_slots)] -- a binary search
+              AND CASE WHEN holder.expires_at IS NULL THEN false WHEN holder.expires_at > clock_timestamp() THEN true
+                  ELSE NOT queen._has_ended(holder.lease_id, holder.partition_id, r_controls.consumer_group) END);
         IF v_taken = '{}' THEN
             RETURN v_slots;
         END IF;

@@ -100,7 +100,7 @@ CREATE OR REPLACE FUNCTION queen._is_idle(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_free bigint;
-    r record;
+    r_activity record;
 BEGIN
     IF NOT p_no_lock THEN
         SELECT count(*) INTO v_free
@@ -109,9 +109,9 @@ BEGIN
             FOR NO KEY UPDATE SKIP LOCKED
         ) x;
     END IF;
-    SELECT max(a.last_active_at) < p_before AS idle, count(*) AS rows INTO r
+    SELECT max(a.last_active_at) < p_before AS idle, count(*) AS rows INTO r_activity
     FROM queen.group_activity a WHERE a.queue_id = p_queue_id AND a.consumer_group = p_group;
-    RETURN coalesce(r.idle, false) AND coalesce(v_free = r.rows, true) AND NOT queen._has_controls(p_queue_id, p_group);
+    RETURN coalesce(r_activity.idle, false) AND coalesce(v_free = r_activity.rows, true) AND NOT queen._has_controls(p_queue_id, p_group);
 END $$;
 
 /*

@@ -39,24 +39,24 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._split_slice(r_slice queen.slice_row) RETURNS queen.slice_row[]
 LANGUAGE plpgsql IMMUTABLE AS $$
 DECLARE
-    r_one queen.slice_row := r_slice;
+    r_single queen.slice_row := r_slice;
     v_slices queen.slice_row[];
 BEGIN
-    r_one.message_ids := NULL;
-    r_one.offsets := NULL;
+    r_single.message_ids := NULL;
+    r_single.offsets := NULL;
     FOR i IN 1..cardinality(r_slice.payloads) LOOP
-        r_one.first_offset := coalesce(r_slice.offsets[i], r_slice.first_offset + i - 1);
-        r_one.last_offset := r_one.first_offset;
-        r_one.segment_base := r_one.first_offset;
-        r_one.id_base := r_slice.message_ids[r_one.first_offset - r_slice.segment_base + 1];
-        r_one.payloads := ARRAY[r_slice.payloads[i]];
-        r_one.transaction_ids := ARRAY[r_slice.transaction_ids[i]];
-        r_one.keys := CASE WHEN r_slice.keys[i] IS NOT NULL THEN ARRAY[r_slice.keys[i]] END;
-        r_one.trace_ids := CASE WHEN r_slice.trace_ids[i] IS NOT NULL THEN ARRAY[r_slice.trace_ids[i]] END;
-        r_one.producer_subs := CASE WHEN r_slice.producer_subs[i] IS NOT NULL THEN ARRAY[r_slice.producer_subs[i]] END;
-        r_one.headers := CASE WHEN r_slice.headers[i] IS NOT NULL THEN ARRAY[r_slice.headers[i]] END;
-        v_slices := array_append(v_slices, r_one);
-        r_one.skipped := NULL;
+        r_single.first_offset := coalesce(r_slice.offsets[i], r_slice.first_offset + i - 1);
+        r_single.last_offset := r_single.first_offset;
+        r_single.segment_base := r_single.first_offset;
+        r_single.id_base := r_slice.message_ids[r_single.first_offset - r_slice.segment_base + 1];
+        r_single.payloads := ARRAY[r_slice.payloads[i]];
+        r_single.transaction_ids := ARRAY[r_slice.transaction_ids[i]];
+        r_single.keys := CASE WHEN r_slice.keys[i] IS NOT NULL THEN ARRAY[r_slice.keys[i]] END;
+        r_single.trace_ids := CASE WHEN r_slice.trace_ids[i] IS NOT NULL THEN ARRAY[r_slice.trace_ids[i]] END;
+        r_single.producer_subs := CASE WHEN r_slice.producer_subs[i] IS NOT NULL THEN ARRAY[r_slice.producer_subs[i]] END;
+        r_single.headers := CASE WHEN r_slice.headers[i] IS NOT NULL THEN ARRAY[r_slice.headers[i]] END;
+        v_slices := array_append(v_slices, r_single);
+        r_single.skipped := NULL;
     END LOOP;
     RETURN v_slices;
 END $$;

@@ -10,7 +10,7 @@ CREATE OR REPLACE FUNCTION queen._message_states(p_partition_id uuid, p_queue_id
 RETURNS TABLE (state text, offsets int8multirange)
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    r record;
+    r_sets record;
     v_counted text[];
 BEGIN
     IF p_group IS NULL THEN
@@ -25,7 +25,7 @@ BEGIN
         coalesce(range_agg(s.offsets) FILTER (WHERE s.word = 'processing'), '{}') AS leased,
         coalesce(range_agg(s.offsets) FILTER (WHERE s.word = 'dead_letter'), '{}') AS failed,
         coalesce(range_agg(s.offsets) FILTER (WHERE s.counts AND s.word = 'canceled'), '{}') AS canceled
-    INTO r
+    INTO r_sets
     FROM (
         SELECT queen._message_word(x.state) AS word, x.offsets, g.consumer_group = ANY (v_counted) AS counts
         FROM queen._read_positions(p_partition_id, p_queue_id) g
@@ -33,9 +33,11 @@ BEGIN
     ) s;
     RETURN QUERY
     SELECT * FROM (VALUES
-        ('processing', r.unfinished * r.leased), ('pending', r.unfinished - r.leased), ('dead_letter', r.failed - r.unfinished),
-        ('canceled', r.canceled - r.failed - r.unfinished),
-        ('completed', queen._offsets(p_from, p_to) - r.canceled - r.failed - r.unfinished)) v (word, found)
+        ('processing', r_sets.unfinished * r_sets.leased),
+        ('pending', r_sets.unfinished - r_sets.leased),
+        ('dead_letter', r_sets.failed - r_sets.unfinished),
+        ('canceled', r_sets.canceled - r_sets.failed - r_sets.unfinished),
+        ('completed', queen._offsets(p_from, p_to) - r_sets.canceled - r_sets.failed - r_sets.unfinished)) v (word, found)
     WHERE NOT isempty(v.found);
 END $$;
 

@@ -6,13 +6,14 @@
 -- primary key. The number is 0 if the lease has several runs of offsets, which log_lease_members then lists.
 -- api/internal/waiting/rows.go reads the same format. All functions in this file are inlined.
 
+-- Returns a new id. 32768 sets the version of the UUID, and 8388608 its variant.
 CREATE OR REPLACE FUNCTION queen._draw_open_lease_id(p_partition_id uuid, p_first bigint, p_length bigint) RETURNS text
 LANGUAGE sql VOLATILE AS $$
     SELECT (lpad(to_hex((p_first << 16) | 32768 | p_length), 16, '0') || to_hex((8388608 + random() * 4194303)::integer)
         || left(replace(p_partition_id::text, '-', ''), 10))::uuid::text
 $$;
 
--- Reports whether a client's text is such an id. One regular expression for all of it would cost three times as much.
+-- Reports whether a client's text is the id of an open lease. One regular expression for all of it would cost three times as much.
 CREATE OR REPLACE FUNCTION queen._is_open_lease(p_id text) RETURNS boolean
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT (p_id COLLATE "C" LIKE '________-____-8___-____-____________' AND p_id COLLATE "C" NOT LIKE '%-%-%-%-%-%'
@@ -25,11 +26,13 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT p_id COLLATE "C" LIKE '______________8001%'
 $$;
 
+-- Returns the first offset of an open lease.
 CREATE OR REPLACE FUNCTION queen._lease_first(p_id text) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT ('x' || replace(left(p_id, 13), '-', ''))::bit(48)::bigint
 $$;
 
+-- Returns the number of offsets of an open lease, or 0 if it has several runs.
 CREATE OR REPLACE FUNCTION queen._lease_length(p_id text) RETURNS integer
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT ('x' || substr(p_id, 16, 3))::bit(12)::integer

@@ -20,8 +20,8 @@ DECLARE
 BEGIN
     OPEN v_scan NO SCROLL FOR
     SELECT * FROM queen.log_open_messages m
-    WHERE m.partition_id = r_batch.partition_id AND m.consumer_group = r_pop.consumer_group AND m.attempts >= 0
-      AND m.due_at BETWEEN r_batch.next_due AND v_now
+    WHERE m.partition_id = r_batch.partition_id AND m.consumer_group = r_pop.consumer_group
+      AND m.attempts >= 0 AND m.due_at BETWEEN r_batch.next_due AND v_now -- the first test selects the index on due_at
     ORDER BY m.due_at LIMIT p_limit + 1000
     FOR UPDATE SKIP LOCKED;
     r_batch.kind := 'due';

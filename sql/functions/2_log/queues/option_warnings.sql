@@ -2,27 +2,27 @@
  * Lists the options that have no effect on a queue because of other options. needs names those others, and unless says
  * what they would have to be.
  */
-CREATE OR REPLACE FUNCTION queen._unmet_options(q queen.queues, OUT keys text[], OUT needs text[], OUT unless text)
+CREATE OR REPLACE FUNCTION queen._unmet_options(r_queue queen.queues, OUT keys text[], OUT needs text[], OUT unless text)
 RETURNS SETOF record
 LANGUAGE sql IMMUTABLE AS $$
     SELECT d.keys, d.needs, d.unless
     FROM (SELECT '{retentionSeconds,completedRetentionSeconds,retentionBytes,retentionMessages}'::text[]) l (limits),
         LATERAL (VALUES
-            (ARRAY['deadLetterQueue'], ARRAY['dlqAfterMaxRetries'], NOT q.dlq_after_max_retries,
+            (ARRAY['deadLetterQueue'], ARRAY['dlqAfterMaxRetries'], NOT r_queue.dlq_after_max_retries,
                 'dlqAfterMaxRetries is false too: dead letters are still stored'),
-            ('{dlqAfterMaxRetries}', '{deadLetterQueue}', NOT q.dead_letter_queue,
+            ('{dlqAfterMaxRetries}', '{deadLetterQueue}', NOT r_queue.dead_letter_queue,
                 'deadLetterQueue is false too: dead letters are still stored'),
-            (l.limits, '{retentionEnabled}', q.retention_enabled, 'retentionEnabled is true'),
-            (l.limits, '{cleanupPolicy}', q.cleanup_policy <> 'compact', 'cleanupPolicy is delete or compact,delete'),
+            (l.limits, '{retentionEnabled}', r_queue.retention_enabled, 'retentionEnabled is true'),
+            (l.limits, '{cleanupPolicy}', r_queue.cleanup_policy <> 'compact', 'cleanupPolicy is delete or compact,delete'),
             ('{retentionEnabled}', l.limits,
-                greatest(q.retention_seconds, q.completed_retention_seconds, q.retention_bytes,
-                    q.retention_messages) > 0,
+                greatest(r_queue.retention_seconds, r_queue.completed_retention_seconds, r_queue.retention_bytes,
+                    r_queue.retention_messages) > 0,
                 'one of ' || array_to_string(l.limits, ', ') || ' is set'),
-            ('{groupIdleSeconds}', '{completedRetentionSeconds}', q.completed_retention_seconds > 0,
+            ('{groupIdleSeconds}', '{completedRetentionSeconds}', r_queue.completed_retention_seconds > 0,
                 'completedRetentionSeconds is set'),
-            ('{deleteRetentionSeconds,minCompactionLagSeconds}', '{cleanupPolicy}', q.cleanup_policy <> 'delete',
+            ('{deleteRetentionSeconds,minCompactionLagSeconds}', '{cleanupPolicy}', r_queue.cleanup_policy <> 'delete',
                 'cleanupPolicy is compact or compact,delete'),
-            ('{retryBackoffMaxMs}', '{retryBackoffMs}', q.retry_backoff_ms > 0, 'retryBackoffMs is set')
+            ('{retryBackoffMaxMs}', '{retryBackoffMs}', r_queue.retry_backoff_ms > 0, 'retryBackoffMs is set')
         ) d (keys, needs, is_met, unless)
     WHERE NOT d.is_met
 $$;
