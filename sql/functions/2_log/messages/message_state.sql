@@ -3,27 +3,29 @@
  * For the queue, a message is pending or canceled if it is so for a group of _counted_positions, and processing or a
  * dead letter if it is so for any.
  *
- * Bounds:    as _states, for each group.
+ * Bounds:    for each group, the open messages, cancellations, dead letters, redrives and outcomes other than completed in the
+ *            range.
  */
 CREATE OR REPLACE FUNCTION queen._message_states(p_partition_id uuid, p_queue_id uuid, p_group text, p_from bigint, p_to bigint)
 RETURNS TABLE (state text, offsets int8multirange)
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    r record;
+    r_sets record;
     v_counted text[];
 BEGIN
     IF p_group IS NULL THEN
         v_counted := (SELECT array_agg(g.consumer_group) FROM queen._counted_positions(p_partition_id, p_queue_id, p_group => NULL) g);
     END IF;
     IF v_counted IS NULL THEN
-        RETURN QUERY SELECT queen._message_word(s.state), s.offsets FROM queen._states(p_partition_id, p_group, p_from, p_to, statement_timestamp()) s;
+        RETURN QUERY SELECT queen._message_word(s.state), s.offsets
+        FROM queen._states(p_partition_id, p_group, p_from, p_to, statement_timestamp()) s;
         RETURN;
     END IF;
     SELECT coalesce(range_agg(s.offsets) FILTER (WHERE s.counts AND s.word IN ('pending', 'processing')), '{}') AS unfinished,
         coalesce(range_agg(s.offsets) FILTER (WHERE s.word = 'processing'), '{}') AS leased,
         coalesce(range_agg(s.offsets) FILTER (WHERE s.word = 'dead_letter'), '{}') AS failed,
         coalesce(range_agg(s.offsets) FILTER (WHERE s.counts AND s.word = 'canceled'), '{}') AS canceled
-    INTO r
+    INTO r_sets
     FROM (
         SELECT queen._message_word(x.state) AS word, x.offsets, g.consumer_group = ANY (v_counted) AS counts
         FROM queen._read_positions(p_partition_id, p_queue_id) g
@@ -31,9 +33,11 @@ BEGIN
     ) s;
     RETURN QUERY
     SELECT * FROM (VALUES
-        ('processing', r.unfinished * r.leased), ('pending', r.unfinished - r.leased), ('dead_letter', r.failed - r.unfinished),
-        ('canceled', r.canceled - r.failed - r.unfinished),
-        ('completed', queen._offsets(p_from, p_to) - r.canceled - r.failed - r.unfinished)) v (word, found)
+        ('processing', r_sets.unfinished * r_sets.leased),
+        ('pending', r_sets.unfinished - r_sets.leased),
+        ('dead_letter', r_sets.failed - r_sets.unfinished),
+        ('canceled', r_sets.canceled - r_sets.failed - r_sets.unfinished),
+        ('completed', queen._offsets(p_from, p_to) - r_sets.canceled - r_sets.failed - r_sets.unfinished)) v (word, found)
     WHERE NOT isempty(v.found);
 END $$;
 

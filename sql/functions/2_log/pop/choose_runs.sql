@@ -4,7 +4,7 @@
  * at most p_leases. If both due and new messages wait, each kind gets half, so that retries after an outage do not
  * starve new work.
  *
- * Locks:     the caller holds the cursor if there is one; otherwise as _create_cursor. Then as _due_batches.
+ * Locks:     the caller holds the cursor, or else it is created. Then the due messages, FOR UPDATE SKIP LOCKED.
  */
 CREATE OR REPLACE FUNCTION queen._choose_runs(
     r_pop queen._pop_request,
@@ -15,18 +15,21 @@ CREATE OR REPLACE FUNCTION queen._choose_runs(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_runs queen._batch[] := '{}';
-    -- Turns are counted in leases, or under a shared lease in messages. v_size is the new messages in one.
-    v_size integer := CASE WHEN r_pop.separate_leases THEN least(coalesce(r_pop.unordered_batch, 1), 4095) ELSE 1 END;
-    v_turn integer := least(CASE WHEN r_pop.separate_leases THEN p_leases ELSE 4095 END, p_messages);
-    v_last bigint;
+    -- A turn is a lease, or under a shared lease a message. It has one due message, or up to v_per_turn new ones.
+    v_per_turn integer := CASE WHEN r_pop.separate_leases
+        THEN least(coalesce(r_pop.unordered_batch, 1), queen._max_lease_offsets()) ELSE 1 END;
+    v_turns integer := least(CASE WHEN r_pop.separate_leases THEN p_leases ELSE queen._max_lease_offsets() END, p_messages);
+    v_last_offset bigint;
 BEGIN
     IF r_batch.attempt_offset IS NOT NULL AND r_pop.unordered THEN
         PERFORM queen._leave_order(r_batch.partition_id, r_pop.consumer_group);
         r_batch := queen._reload_cursor(r_pop, r_batch);
     END IF;
+
+    -- Find as many new messages as could be delivered if none were due.
     r_batch.attempt_offset := NULL;
     r_batch.handling := NULL;
-    r_batch.messages := least(r_batch.head_offset - r_batch.committed, v_turn * v_size, p_messages);
+    r_batch.messages := least(r_batch.head_offset - r_batch.committed, v_turns * v_per_turn, p_messages);
     r_batch.last_offset := r_batch.committed + r_batch.messages;
     IF NOT r_pop.unordered THEN
         r_batch.messages := 0; -- the order applies again, so new messages wait for the open ones
@@ -36,33 +39,35 @@ BEGIN
         -- The scan may have returned the partition only for its open messages.
         IF queen._is_due(r_pop.window_seconds, r_pop.delay_seconds, r_batch.partition_id, r_batch.log_start,
             r_batch.committed) THEN
-            r_batch := queen._prepare_batch(r_pop, r_batch, least(v_turn * v_size, p_messages));
+            r_batch := queen._prepare_batch(r_pop, r_batch, least(v_turns * v_per_turn, p_messages));
         END IF;
     END IF;
     r_batch.messages := coalesce(r_batch.messages, 0);
 
+    -- Take the due messages, and leave the remaining turns to the new ones.
     IF r_batch.next_due <= clock_timestamp() THEN
-        -- A turn of one goes to either kind at random.
-        v_runs := queen._due_batches(r_pop, r_batch, greatest((v_turn + (random() < 0.5)::integer) / 2,
-            v_turn - (r_batch.messages + v_size - 1) / v_size));
+        -- They get half of the turns, and any that the new ones do not need. An odd turn goes to either kind at random.
+        v_runs := queen._due_batches(r_pop, r_batch, greatest((v_turns + (random() < 0.5)::integer) / 2,
+            v_turns - (r_batch.messages + v_per_turn - 1) / v_per_turn));
         IF v_runs[1].isolated AND r_pop.separate_leases IS NOT TRUE THEN
             RETURN v_runs;
         END IF;
         r_batch := queen._reload_cursor(r_pop, r_batch);
-        v_turn := v_turn - cardinality(v_runs);
+        v_turns := v_turns - cardinality(v_runs);
         IF v_runs <> '{}' THEN
             r_batch.skipped := NULL; -- the first batch reports it
-            r_batch := (queen._trim_batches(r_pop, ARRAY[r_batch], least(v_turn * v_size,
+            r_batch := (queen._trim_batches(r_pop, ARRAY[r_batch], least(v_turns * v_per_turn,
                 p_messages - cardinality(v_runs)), p_leases => NULL))[1];
         END IF;
     END IF;
 
+    -- Add the new messages: as one batch if each is a turn, and otherwise as a batch for each lease.
     r_batch.kind := 'new';
-    IF v_size = 1 AND r_batch.messages > 0 THEN
-        IF r_batch.last_offset > r_batch.first_offset + 4094 THEN -- more offsets than the id of a lease can cover
+    IF v_per_turn = 1 AND r_batch.messages > 0 THEN
+        IF r_batch.last_offset >= r_batch.first_offset + queen._max_lease_offsets() THEN
             SELECT max(m.at), count(*) INTO r_batch.last_offset, r_batch.messages
             FROM queen._message_offsets(r_batch.partition_id, r_pop.consumer_group, r_batch.first_offset, r_batch.messages) m
-            WHERE m.at <= r_batch.first_offset + 4094;
+            WHERE m.at < r_batch.first_offset + queen._max_lease_offsets();
             IF r_batch.messages = 0 THEN
                 RETURN v_runs; -- retention has deleted them meanwhile
             END IF;
@@ -71,101 +76,16 @@ BEGIN
         RETURN array_append(v_runs, r_batch);
     END IF;
     -- Where offsets are missing, these batches have fewer messages than they say, which only makes the pop smaller.
-    v_last := r_batch.last_offset;
+    v_last_offset := r_batch.last_offset;
     p_messages := r_batch.messages;
-    WHILE p_messages > 0 AND r_batch.first_offset <= v_last LOOP
-        r_batch.messages := least(p_messages, v_size);
-        r_batch.last_offset := least(r_batch.first_offset + r_batch.messages - 1, v_last);
+    WHILE p_messages > 0 AND r_batch.first_offset <= v_last_offset LOOP
+        r_batch.messages := least(p_messages, v_per_turn);
+        r_batch.last_offset := least(r_batch.first_offset + r_batch.messages - 1, v_last_offset);
         v_runs := array_append(v_runs, r_batch);
         p_messages := p_messages - r_batch.messages;
         r_batch.committed := r_batch.last_offset;
         r_batch.first_offset := r_batch.last_offset + 1;
         r_batch.skipped := NULL;
     END LOOP;
-    RETURN v_runs;
-END $$;
-
-/*
- * Returns a batch for each of up to p_limit open messages that are due. It clears expired leases, and deletes the rows
- * of messages that are canceled, have expired or that retention has deleted. Under a shared lease, an isolated message is
- * returned only by itself.
- *
- * Locks:     the caller holds the cursor. Then the rows, FOR UPDATE SKIP LOCKED.
- * Bounds:    1000 rows more than it returns.
- */
-CREATE OR REPLACE FUNCTION queen._due_batches(r_pop queen._pop_request, r_batch queen._batch, p_limit integer)
-RETURNS queen._batch[]
-LANGUAGE plpgsql VOLATILE AS $$
-DECLARE
-    r_message queen.log_open_messages;
-    r_cursor queen.log_consumers;
-    v_now timestamptz := clock_timestamp();
-    v_due refcursor;
-    v_runs queen._batch[] := '{}';
-    v_deleted bigint := 0;
-    v_skipped bigint := r_batch.skipped;
-BEGIN
-    OPEN v_due NO SCROLL FOR
-    SELECT * FROM queen.log_open_messages m
-    WHERE m.partition_id = r_batch.partition_id AND m.consumer_group = r_pop.consumer_group AND m.attempts >= 0
-      AND m.due_at BETWEEN r_batch.next_due AND v_now
-    ORDER BY m.due_at LIMIT p_limit + 1000
-    FOR UPDATE SKIP LOCKED;
-    r_batch.kind := 'due';
-    r_batch.messages := 1;
-    r_batch.skipped := NULL;
-    r_batch.leases := CASE WHEN r_pop.separate_leases THEN 1 ELSE 0 END;
-    WHILE cardinality(v_runs) < p_limit LOOP
-        FETCH v_due INTO r_message;
-        EXIT WHEN NOT FOUND;
-        r_cursor := queen._as_cursor(r_message);
-        IF r_message."offset" < r_batch.log_start THEN
-            v_deleted := v_deleted + 1;
-            PERFORM queen._forget_open_message(r_batch.partition_id, r_pop.consumer_group, r_message."offset");
-            CONTINUE;
-        ELSIF queen._is_being_canceled(r_pop.queue_id, r_batch.partition_id, r_message."offset") THEN
-            CONTINUE;
-        ELSIF queen._is_canceled(r_batch.partition_id, r_pop.consumer_group, r_message."offset") THEN
-            PERFORM queen._drop_open_message(r_message);
-            CONTINUE;
-        ELSIF r_message.attempts = 0 THEN
-            IF queen._first_expired(r_batch.partition_id, r_pop.consumer_group, r_message."offset", r_message."offset", 'empty') >= 0 THEN
-                CONTINUE WHEN CASE WHEN r_message.leased_at IS NOT NULL
-                    THEN queen._defer_expired(r_batch.partition_id, r_pop.consumer_group, r_message."offset") = 'undecided' END;
-                PERFORM queen._drop_open_message(r_message);
-                CONTINUE;
-            END IF;
-        ELSIF queen._is_too_late(r_batch.partition_id, r_pop.consumer_group, r_message."offset", clock_timestamp()) THEN
-            PERFORM queen._end_late_message(r_message, r_pop.queue_id);
-            CONTINUE;
-        ELSIF r_message.lease_id IS NOT NULL AND r_pop.auto_ack IS NOT TRUE THEN
-            CONTINUE WHEN queen._await_consumer(r_pop, r_cursor);
-            r_cursor := queen._expire_open_lease(r_cursor, r_pop.queue_id);
-        END IF;
-        CONTINUE WHEN r_cursor.committed = r_message."offset";
-        r_batch.isolated := r_cursor.expired_count > 0 AND r_pop.max_deliveries > 0 AND r_pop.auto_ack IS NOT TRUE;
-        EXIT WHEN r_batch.isolated AND r_pop.separate_leases IS NOT TRUE AND v_runs <> '{}';
-        r_batch.committed := r_cursor.committed;
-        r_batch.first_offset := r_message."offset";
-        r_batch.last_offset := r_message."offset";
-        r_batch.attempt_offset := r_message."offset";
-        r_batch.attempt_count := r_message.attempts;
-        r_batch.handling := r_cursor.handling;
-        v_runs := array_append(v_runs, r_batch);
-        EXIT WHEN r_batch.isolated AND r_pop.separate_leases IS NOT TRUE;
-    END LOOP;
-    CLOSE v_due;
-    IF v_deleted > 0 OR v_runs = '{}' THEN
-        v_skipped := nullif(coalesce(v_skipped, 0) + v_deleted, 0);
-        PERFORM queen._update_next_due(r_batch.partition_id, r_pop.consumer_group, r_batch.next_due, v_deleted);
-    END IF;
-    IF v_runs <> '{}' THEN
-        -- A consumer may complete its lease up to an offset, so it must get the messages in that order.
-        v_runs := ARRAY(SELECT b FROM unnest(v_runs) b ORDER BY b.first_offset);
-        r_batch := v_runs[1];
-        r_batch.skipped := v_skipped;
-        r_batch.leases := 1;
-        v_runs[1] := r_batch;
-    END IF;
     RETURN v_runs;
 END $$;

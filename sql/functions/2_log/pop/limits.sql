@@ -37,7 +37,8 @@ END $$;
  * Calls _deliver for as much of the batches as the group's limits allow, and counts it against them. Returns an empty
  * array if other pops have used up the limits since _load_controls.
  *
- * Locks:     as _lock_bucket, _lock_slots and _delete_surplus_slots.
+ * Locks:     the caller holds the cursors. The group's token bucket, for which it waits up to 50 ms; then its free slots, without
+ *            waiting.
  */
 CREATE OR REPLACE FUNCTION queen._deliver_within_limits(r_pop queen._pop_request, p_batches queen._batch[])
 RETURNS queen.slice_row[]
@@ -47,11 +48,11 @@ DECLARE
     r_slice queen.slice_row;
     v_slices queen.slice_row[];
     v_slots integer[];
-    v_paid bigint;
+    v_paid bigint; -- the tokens that it has taken
     v_messages bigint := 0;
 BEGIN
     IF p_batches IS NULL OR coalesce(r_controls.max_concurrency, r_controls.rate_messages) IS NULL
-       AND (r_pop.partition_controls).queue_id IS NULL THEN
+       AND NOT queen._has_partition_limits(r_pop) THEN
         RETURN queen._deliver(r_pop, p_batches);
     ELSIF r_controls.rate_messages IS NOT NULL THEN
         IF NOT queen._lock_bucket(r_pop.queue_id, r_pop.consumer_group) THEN
@@ -71,6 +72,7 @@ BEGIN
     ELSIF (r_pop.partition_controls).rate_messages IS NOT NULL THEN
         r_pop.token_position := -1; -- makes acks return tokens
     END IF;
+
     v_slices := queen._deliver(r_pop, p_batches);
     FOREACH r_slice IN ARRAY coalesce(v_slices, '{}') LOOP
         v_messages := v_messages + cardinality(r_slice.payloads);
@@ -82,41 +84,10 @@ BEGIN
         PERFORM queen._fill_slots(r_controls, v_slots, l.partition_ids, l.lease_ids)
         FROM queen._slice_leases(v_slices) l;
     END IF;
-    IF v_messages > 0 AND (r_pop.partition_controls).queue_id IS NOT NULL THEN
+    IF v_messages > 0 AND queen._has_partition_limits(r_pop) THEN
         PERFORM queen._charge_partitions(r_pop.partition_controls, v_slices);
     END IF;
     RETURN v_slices;
-END $$;
-
--- Returns the leading part of the batches that has at most p_messages and p_leases. NULL means no limit.
-CREATE OR REPLACE FUNCTION queen._trim_batches(
-    r_pop queen._pop_request,
-    p_batches queen._batch[],
-    p_messages integer,
-    p_leases integer
-) RETURNS queen._batch[]
-LANGUAGE plpgsql VOLATILE AS $$
-DECLARE
-    r_batch queen._batch;
-    v_batches queen._batch[] := '{}';
-    v_room integer;
-BEGIN
-    FOREACH r_batch IN ARRAY p_batches LOOP
-        EXIT WHEN p_messages <= 0 OR p_leases = 0 AND r_batch.leases IS DISTINCT FROM 0;
-        -- A batch with several leases has one for each message.
-        v_room := least(p_messages, CASE WHEN r_batch.leases > 1 THEN p_leases END);
-        IF r_batch.messages > v_room THEN
-            r_batch.messages := v_room;
-            r_batch.leases := CASE WHEN r_batch.leases > 1 THEN v_room ELSE r_batch.leases END;
-            r_batch.last_offset := (
-                SELECT least(max(m.at), r_batch.last_offset)
-                FROM queen._message_offsets(r_batch.partition_id, r_pop.consumer_group, r_batch.first_offset, v_room) m);
-        END IF;
-        v_batches := array_append(v_batches, r_batch);
-        p_messages := p_messages - r_batch.messages;
-        p_leases := p_leases - coalesce(r_batch.leases, 1);
-    END LOOP;
-    RETURN v_batches;
 END $$;
 
 -- Counts what a pop has delivered against the limits of each partition. The pop holds the cursors.
@@ -127,16 +98,16 @@ DECLARE
     v_now timestamptz := clock_timestamp();
 BEGIN
     UPDATE queen.log_consumers c
-    SET rate_tokens = queen._partition_tokens(r_controls, c, v_now) - d.messages,
+    SET rate_tokens = queen._partition_tokens(r_controls, c, v_now) - delivered.messages,
         rate_counted_at = CASE WHEN r_controls.rate_messages IS NOT NULL THEN v_now END,
         counted_leases = CASE WHEN r_controls.concurrency IS NOT NULL
-            THEN nullif(queen._live_leases(c) || d.leases, '{}') END
+            THEN nullif(queen._live_leases(c) || delivered.leases, '{}') END
     FROM (
         SELECT m.partition_id, count(*) AS messages,
                array_agg(DISTINCT m.lease_id) FILTER (WHERE m.is_open AND m.lease_id <> '') AS leases
         FROM queen._slice_messages(p_slices) m GROUP BY 1
-    ) d
+    ) delivered
     WHERE c.ctid = (
         SELECT x.ctid FROM queen.log_consumers x
-        WHERE x.partition_id = d.partition_id AND x.consumer_group = r_controls.consumer_group);
+        WHERE x.partition_id = delivered.partition_id AND x.consumer_group = r_controls.consumer_group);
 END $$;

@@ -5,11 +5,12 @@
  * arrivals. They are moved first, and their partitions are tried last.
  *
  * p_lease_mode is shared (one lease and p_batch messages in total), separate (a lease and p_batch messages for each
- * partition), ahead (like separate; see _expire_lease) or none (like shared, with autoAck). With p_may_wait, a queue
+ * partition), ahead (like separate, for batches that may not start at once) or none (like shared, with autoAck). With p_may_wait, a queue
  * with minPopWaitTime delivers nothing, so that the server can wait for a fuller batch.
  *
  * p_workers has the consumer's name, or if the call serves several, a name for each lease in the order of the result.
- * For p_isolate_crashes, which makes the leases shared, see _expire_lease.
+ * p_isolate_crashes states that the consumer runs several handlers at once, so that an expired lease does not show which
+ * message has crashed it; see _expire_lease.
  *
  * With p_unordered_batch and separate leases, p_max_partitions counts leases, and an unordered partition can have
  * several, each with up to that many messages. If that is 1, see _message_lease. Without it such a partition gives one
@@ -18,11 +19,12 @@
  * p_refuse_jobs marks a handler of events, which must not take the jobs of a task that has a definition. Its group
  * gets the defaults of _group_policy.
  *
- * Locks:     as _move_arrivals and _pop, and then as _note_handler.
+ * Locks:     the arrivals that it moves, with their partitions; the cursors and due messages that it delivers from; the group's
+ *            token bucket and slots; its subscription, for p_refuse_jobs. It skips what is locked; _pop names the two exceptions.
  * Isolation: READ COMMITTED only.
- * Bounds:    as _choose_batches and _deliver.
- * Raises:    QN400 for mismatched arrays, an unknown mode or another isolation level; QN403 as _tenant; QN409 in the
- *            group of a task, for p_refuse_jobs or the mode none.
+ * Bounds:    1024 partitions, or 20,000 until it has a batch; about 16 MiB of messages.
+ * Raises:    QN400 for mismatched arrays, an unknown mode or another isolation level; QN403 for a tenant that the role may not
+ *            name; QN409 in the group of a task, for p_refuse_jobs or the mode none.
  */
 CREATE OR REPLACE FUNCTION queen.log_claim_v1(
     p_queue text,
@@ -45,7 +47,7 @@ SET search_path = queen, pg_catalog, pg_temp
 AS $$
 DECLARE
     r_pop queen._pop_request := queen._load_queue(queen._new_pop(p_tenant_id, p_consumer_group, p_batch,
-        p_max_partitions, p_lease_seconds, p_lease_mode = 'none', p_workers => p_workers), p_queue);
+        p_max_partitions, p_lease_seconds, p_auto_ack => p_lease_mode = 'none', p_workers => p_workers), p_queue);
     v_now timestamptz := clock_timestamp();
     v_listed_at timestamptz[];
     v_slices queen.slice_row[];
@@ -69,6 +71,7 @@ BEGIN
             SELECT queen._handler_deliveries(q) INTO r_pop.max_deliveries FROM queen.queues q WHERE q.id = r_pop.queue_id;
         END IF;
     END IF;
+
     FOR i IN 1..coalesce(cardinality(p_ready_seconds), 0) LOOP
         v_listed_at[i] := v_now - p_ready_seconds[i] * interval '1 second';
     END LOOP;
@@ -76,6 +79,7 @@ BEGIN
     r_pop.lease_ahead := p_lease_mode = 'ahead' AND p_isolate_crashes IS NOT TRUE;
     r_pop.lease_shared := p_isolate_crashes;
     r_pop.unordered_batch := CASE WHEN p_unordered_batch > 0 AND p_max_partitions > 0 THEN p_unordered_batch END;
+
     IF r_pop.queue_id = ANY (p_partition_ids) THEN
         v_slices := queen._pop_with_arrivals(r_pop, p_partition_ids, v_listed_at);
     ELSIF cardinality(p_partition_ids) > 0 THEN
@@ -86,13 +90,14 @@ BEGIN
         END IF;
         v_slices := queen._pop(r_pop, p_ids => NULL);
     END IF;
+
     FOREACH r_slice IN ARRAY coalesce(v_slices, '{}') LOOP
         IF r_pop.has_journals THEN
             r_slice.journaled := queen._journaled_offsets(r_slice);
         END IF;
         RETURN NEXT r_slice;
     END LOOP;
-    IF p_refuse_jobs AND FOUND THEN
+    IF p_refuse_jobs AND FOUND THEN -- the loop has returned a slice
         PERFORM queen._note_handler(r_pop.queue_id, r_pop.consumer_group);
     END IF;
 END $$;
@@ -100,27 +105,3 @@ COMMENT ON FUNCTION queen.log_claim_v1(text, text, uuid[], double precision[], i
     boolean, uuid, text[], boolean, integer, boolean) IS
 'Leases the next messages of the given partitions, or of any, for a group that log_subscribe_v1 has registered. '
 'Returns slices of segments, in offset order within each partition.';
-
--- Does what _pop does for a list that includes the id of the queue, which stands for its arrivals.
-CREATE OR REPLACE FUNCTION queen._pop_with_arrivals(r_pop queen._pop_request, p_ids uuid[], p_listed_at timestamptz[])
-RETURNS queen.slice_row[]
-LANGUAGE plpgsql VOLATILE AS $$
-DECLARE
-    v_slices queen.slice_row[];
-    v_place integer;
-    v_wanted integer := 0;
-    v_moved_to uuid[];
-BEGIN
-    IF cardinality(p_ids) = 1 AND r_pop.unordered AND r_pop.conflates IS FALSE AND r_pop.separate_leases AND r_pop.unordered_batch = 1
-       AND r_pop.has_controls IS NOT TRUE AND NOT queen._has_priorities(r_pop.queue_id) THEN
-        v_slices := CASE WHEN queen._is_plain(r_pop) THEN queen._claim_arrivals(r_pop) END;
-        IF v_slices IS NOT NULL THEN
-            RETURN v_slices;
-        END IF;
-        v_wanted := r_pop.max_partitions; -- nothing else is ready, so it will probably take them at once
-    END IF;
-    v_place := array_position(p_ids, r_pop.queue_id);
-    v_moved_to := queen._move_for_pop(r_pop.queue_id, v_wanted);
-    -- _pop ignores the second occurrence of a partition.
-    RETURN queen._pop(r_pop, p_ids[:v_place - 1] || p_ids[v_place + 1:] || v_moved_to, p_listed_at[:v_place - 1] || p_listed_at[v_place + 1:]);
-END $$;

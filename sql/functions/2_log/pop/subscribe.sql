@@ -1,43 +1,13 @@
--- Adds the settings of a queue and of the group's registration to a request. queue_id is NULL if the queue does not
--- exist. Raises QN409 for autoAck in the group of a task.
-CREATE OR REPLACE FUNCTION queen._load_queue(r_pop queen._pop_request, p_queue text) RETURNS queen._pop_request
-LANGUAGE plpgsql VOLATILE AS $$
-DECLARE
-    v_kind text;
-BEGIN
-    SELECT q.kind, q.id, CASE WHEN r_pop.lease_seconds > 0 THEN r_pop.lease_seconds WHEN q.lease_time > 0 THEN q.lease_time
-                      ELSE 60 END,
-           q.delayed_processing, q.window_buffer, q.min_pop_wait_time, q.max_deliveries, NOT q.ordered, q.records_completions,
-           CASE WHEN q.records_completions THEN coalesce(q.retry_limit, 3) END, q.has_journals, q.has_emitted,
-           q.has_controls OR queen._may_have_kafka_members(q.kafka_group_hashes, r_pop.consumer_group), (
-               SELECT m.conflation FROM queen.consumer_groups_metadata m
-               WHERE m.tenant_id = q.tenant_id AND m.consumer_group = r_pop.consumer_group AND m.queue_id = q.id
-                 AND m.partition_name = '' AND m.namespace = '' AND m.task = '' AND NOT m.kafka_only)
-    INTO v_kind, r_pop.queue_id, r_pop.lease_seconds, r_pop.delay_seconds, r_pop.window_seconds, r_pop.min_pop_wait_time,
-        r_pop.max_deliveries, r_pop.unordered, r_pop.records_completions, r_pop.retry_limit, r_pop.has_journals,
-        r_pop.has_emitted, r_pop.has_controls, r_pop.conflates
-    FROM queen.queues q
-    WHERE q.tenant_id = r_pop.tenant_id AND q.name = p_queue AND q.deleted_at IS NULL;
-    IF r_pop.conflates THEN
-        r_pop.unordered := false;
-    END IF;
-    IF r_pop.auto_ack THEN
-        IF v_kind = 'task' THEN
-            PERFORM queen._refuse_in_task_group(r_pop.queue_id, r_pop.consumer_group, 'autoAck');
-        END IF;
-    END IF;
-    RETURN r_pop;
-END $$;
-
 /*
  * Validates a request and calls _load_queue. On the group's first pop it registers the group, after creating the queue
- * if necessary. A pop of one partition, p_partition, does neither, except that it registers a group that asks for conflation. Before that, it
- * moves the queue's arrivals, which are older than the subscription.
+ * if necessary. A pop of one partition, p_partition, does neither, except that it registers a group that asks for
+ * conflation. Before that, it moves the queue's arrivals, which are older than the subscription.
  *
  * p_waited_ms marks a repeated attempt of a waiting pop. It does not create a deleted queue again, and the messages
  * pushed since the wait began count as new.
  *
- * Locks:     as _move_arrivals, _record_return and _register_unless_busy.
+ * Locks:     the arrivals that it moves, with their partitions. On a first pop, the group's advisory locks, its registration and
+ *            its new cursors; if one of those stays locked for 50 ms, the next pop registers the group.
  * Raises:    QN400 for an invalid name, and as _check_pop, _load_queue and _register_unless_busy.
  */
 CREATE OR REPLACE FUNCTION queen._subscribe(
@@ -56,7 +26,7 @@ BEGIN
             PERFORM queen._move_for_pop(r_loaded.queue_id, p_key => p_partition);
         END IF;
     END IF;
-    -- The names of a registered group were checked when it registered.
+    -- The usual case: the group is registered, without conflation. Its names were checked when it registered.
     IF r_loaded.conflates IS FALSE AND p_conflation IS NOT TRUE
        AND current_setting('transaction_isolation') = 'read committed' THEN
         RETURN r_loaded;
@@ -71,10 +41,10 @@ BEGIN
             clock_timestamp() - make_interval(secs => 30 + least(p_waited_ms, 86400000) / 1000.0));
     END IF;
     r_pop.queue_id := r_loaded.queue_id;
-    IF r_loaded.conflates IS NULL AND r_loaded.has_controls THEN
+    IF NOT queen._is_registered(r_loaded) AND r_loaded.has_controls THEN
         PERFORM queen._record_return(r_pop) WHERE queen._has_reset(r_pop.queue_id, r_pop.consumer_group);
     END IF;
-    IF r_loaded.conflates IS NULL AND (CASE WHEN r_loaded.queue_id IS NULL
+    IF NOT queen._is_registered(r_loaded) AND (CASE WHEN r_loaded.queue_id IS NULL
         THEN p_partition IS NULL AND p_waited_ms IS NULL ELSE p_partition IS NULL OR p_conflation END) THEN
         -- A first pop that rolled back left no cursor, but its registration locked the queue row.
         r_pop.random_order := (SELECT queen._rolled_back(q.xmax) FROM queen.queues q WHERE q.id = r_loaded.queue_id);

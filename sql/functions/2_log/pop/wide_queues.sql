@@ -15,7 +15,7 @@ END $$;
  * means any group. These are all partitions, unless the queue is wide and the group has a scan watermark.
  *
  * Isolation: READ COMMITTED. Only the group's watermark lock keeps a seek from adding to them.
- * Bounds:    as _is_wide, and the result; without p_group, also the groups of the queue.
+ * Bounds:    1,025 partitions, and those of the result; without p_group, also the groups of the queue.
  */
 CREATE OR REPLACE FUNCTION queen._searched_partitions(p_queue_id uuid, p_group text) RETURNS uuid[]
 LANGUAGE plpgsql STABLE AS $$
@@ -24,17 +24,17 @@ DECLARE
     v_held uuid[];
 BEGIN
     IF queen._is_wide(p_queue_id) THEN
-        SELECT min(queen._watermark_bound(w.last_empty_scan_at)), array_agg(h.id) FILTER (WHERE h.id IS NOT NULL)
+        SELECT min(queen._watermark_bound(watermarks.last_empty_scan_at)), array_agg(listed.id) FILTER (WHERE listed.id IS NOT NULL)
         INTO v_from, v_held
         FROM (
             SELECT p_group WHERE p_group IS NOT NULL
             UNION ALL
             SELECT a.consumer_group FROM queen.group_activity a WHERE a.queue_id = p_queue_id AND p_group IS NULL
-        ) g (name)
+        ) groups (name)
         LEFT JOIN LATERAL (
-            SELECT * FROM queen.consumer_watermarks x WHERE x.queue_id = p_queue_id AND x.consumer_group = g.name OFFSET 0
-        ) w ON true
-        LEFT JOIN LATERAL unnest(w.held) h (id) ON true;
+            SELECT * FROM queen.consumer_watermarks x WHERE x.queue_id = p_queue_id AND x.consumer_group = groups.name OFFSET 0
+        ) watermarks ON true
+        LEFT JOIN LATERAL unnest(watermarks.held) listed (id) ON true;
     END IF;
     RETURN ARRAY(
         SELECT unnest(v_held)
