@@ -282,7 +282,7 @@ CREATE TABLE queen.group_resets (
     last_id uuid NOT NULL DEFAULT '00000000-0000-0000-0000-000000000000'::uuid,
     started_at timestamp with time zone NOT NULL DEFAULT clock_timestamp(),
     continued_at timestamp with time zone NOT NULL DEFAULT clock_timestamp(),
-    -- Whether the seek repeats jobs of a task, and so leaves the earlier started ones alone.
+    -- Unused. The functions of release 9 name it until an upgrade has replaced them.
     keeps_started boolean NOT NULL DEFAULT false,
     -- The number of unfinished messages that the steps of a seek have passed so far.
     skipped bigint NOT NULL DEFAULT 0,
@@ -942,7 +942,7 @@ CREATE TABLE queen.log_hashes (
     CONSTRAINT log_hashes_pkey PRIMARY KEY (hash, partition_id, "offset")
 ) WITH (autovacuum_vacuum_scale_factor=0.1, autovacuum_vacuum_insert_scale_factor=0.3, autovacuum_vacuum_cost_delay=0, autovacuum_freeze_min_age=0, vacuum_truncate=off);
 
--- Has no rows. The functions of release 8 read it until an upgrade has replaced them, so only release 10 can drop it.
+-- Has no rows. A dump of an earlier release's extension names it, and cannot be restored without it.
 CREATE TABLE queen.log_hashes_upgrade (
     state text NOT NULL,
     partition_id uuid NOT NULL DEFAULT '00000000-0000-0000-0000-000000000000'::uuid,
@@ -1446,7 +1446,7 @@ CREATE TABLE queen.queues (
     set_options text[],
     -- When order was last added to the unordered queue of a task.
     ordered_at timestamp with time zone,
-    -- Only the functions of release 8 use it.
+    -- Unused. The functions of release 9 name it until an upgrade has replaced them.
     awaits_task boolean NOT NULL DEFAULT false,
     -- Whether the queue can hold envelopes without being encrypted, because that was turned off or an encrypted archive was restored.
     was_encrypted boolean,
@@ -1478,7 +1478,6 @@ CREATE INDEX queues_topics_idx ON queen.queues USING btree (id) WHERE (numbered_
 CREATE TRIGGER queues_activity_delete AFTER DELETE ON queen.queues FOR EACH ROW EXECUTE FUNCTION queen._queue_activity_delete();
 CREATE TRIGGER queues_changed AFTER DELETE OR UPDATE ON queen.queues FOR EACH ROW EXECUTE FUNCTION queen._queue_changed();
 CREATE TRIGGER queues_deleted AFTER DELETE ON queen.queues REFERENCING OLD TABLE AS deleted FOR EACH STATEMENT EXECUTE FUNCTION queen._queues_deleted();
-CREATE TRIGGER queues_mark_task BEFORE UPDATE OF records_completions, awaits_task ON queen.queues FOR EACH ROW WHEN (new.kind <> 'task'::text AND (new.records_completions OR new.awaits_task)) EXECUTE FUNCTION queen._mark_task();
 
 -- What each deleting step removed, by which rule: frames, those of them that some group had not consumed (all when there was no group), bytes as sent, segment rows and the span of offsets. Written by the transaction that deletes.
 CREATE TABLE queen.retention_history (

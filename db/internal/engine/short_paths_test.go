@@ -142,7 +142,8 @@ var startOfRun = shortPathOperation{sql: `
 	SELECT configure_queue_v1('varied', $options::jsonb || '{"namespace": "jobs"}', 'replace');
 	SELECT configure_queue_v1('spread', '{"spreadPartitions": 3}'), configure_queue_v1('numbered', '{"numberedPartitions": 2}'),
 		configure_queue_v1('unordered', '{"namespace": "jobs", "leaseTime": 3, "ordered": false}');
-	UPDATE queues SET records_completions = $bool WHERE name = $queue;
+	UPDATE queues SET records_completions = is_task, kind = CASE WHEN is_task THEN 'task' ELSE kind END
+		FROM (SELECT $bool) drawn (is_task) WHERE name = $queue;
 	SELECT set_group_controls_v1('varied', $group, '{"paused": false, "maxConcurrency": null, "rateLimit": null}'::jsonb || $controls);
 	SELECT seek_consumer_group_v1($queue, $group, true) WHERE NOT $rarely AND $row IS NOT NULL;
 	SELECT log_push_v1(ARRAY[$queue], ARRAY[$partition], '{3}', '{1,2,$n}', ARRAY[NULL, $id, 'u$n'], ARRAY[$key, 'k1', NULL],

@@ -8,7 +8,6 @@ UPDATE queen.queues SET awaits_task = name IN ('enqueued', 'restored'), records_
 UPDATE queen.queue_definitions SET created_queue = false WHERE queue = 'shared';
 INSERT INTO queen.queue_definitions (tenant_id, queue, queue_id, definition, created_queue, expires_at)
 SELECT tenant_id, name, gen_random_uuid(), '{"jobs": {"unique": true}}', true, now() FROM queen.queues WHERE name = 'pushed';
-DROP FUNCTION queen._mark_task CASCADE;
 ALTER TABLE queen.queues DROP COLUMN kind CASCADE;
 \ir ../../migrations/00113_queue_kinds.sql
 DO $$
@@ -22,5 +21,15 @@ BEGIN
     ASSERT (SELECT bool_and(m.status = 'queued') FROM queen.push_many_v2('pushed', '{2,2}') m), 'a log with the name of a deleted task';
     UPDATE queen.queues SET records_completions = true WHERE name = 'configured';
     ASSERT (SELECT kind = 'task' FROM queen.queues WHERE name = 'configured'), 'release 8 defines a task before its functions are replaced';
+END $$;
+
+-- A later migration ends the seeks back that release 8 has begun in tasks, and leaves other seeks alone.
+SELECT queen._begin_reset(id, 'audit', 'epoch', now()) FROM queen.queues WHERE name IN ('enqueued', 'pushed');
+UPDATE queen.group_resets r SET keeps_started = true FROM queen.queues q WHERE q.id = r.queue_id AND q.name = 'enqueued';
+\ir ../../migrations/00142_release8_leftovers.sql
+DO $$
+BEGIN
+    PERFORM queen._continue_reset(r.queue_id, r.consumer_group, 100) FROM queen.group_resets r;
+    ASSERT ARRAY(SELECT q.name::text FROM queen.group_resets r JOIN queen.queues q ON q.id = r.queue_id) = '{pushed}', 'the remaining seeks';
 END $$;
 ROLLBACK;

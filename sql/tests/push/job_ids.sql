@@ -161,7 +161,7 @@ BEGIN
     UPDATE queen.queues SET kind = 'log', records_completions = false WHERE name = 'upgraded';
     PERFORM queen.push_v1('upgraded', '0');
     PERFORM pg_temp.x('upgraded', 1);
-    UPDATE queen.queues SET records_completions = true, ids_recorded_from = NULL WHERE name = 'upgraded';
+    UPDATE queen.queues SET kind = 'task', records_completions = true, ids_recorded_from = NULL WHERE name = 'upgraded';
     PERFORM pg_temp.is(pg_temp.recorded('adopted') + pg_temp.recorded('upgraded'), '0', 'rows of earlier ids');
     UPDATE queen.schema_functions SET applied_at = now();
 END $$;

@@ -23,7 +23,7 @@ END $$;
  * Begins a reset: a seek to p_since, or a deletion if that is NULL. It replaces one that is in progress. A later
  * time than the present means the end, which is stored as since = started_at.
  *
- * Locks:     the caller holds the group's advisory locks, and took p_mark from _quiet_mark. As _end_reset.
+ * Locks:     the caller holds the group's advisory locks, and took p_mark from _quiet_mark. The queue row FOR NO KEY UPDATE.
  */
 CREATE OR REPLACE FUNCTION queen._begin_reset(p_queue_id uuid, p_group text, p_since timestamptz, p_mark timestamptz) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
@@ -55,79 +55,87 @@ END $$;
  * Runs the next step of a reset, and returns the number of cursors that it has moved or deleted. The last step has no
  * partitions, because it locks the queue.
  *
- * Locks:     as _lock_group_cursors; then as _apply_seek, _delete_cursors or _end_reset.
+ * Locks:     the group's advisory locks; the queue row FOR KEY SHARE; partitions that lack a cursor FOR KEY SHARE; the cursors
+ *            in partition id order; their open messages and outcomes. The last step locks the queue row FOR NO KEY UPDATE.
  * Isolation: READ COMMITTED.
  * Bounds:    p_partitions partitions of any queue, with the group's cursors; _reset_batch_size open messages.
  */
 CREATE OR REPLACE FUNCTION queen._continue_reset(p_queue_id uuid, p_group text, p_partitions integer) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    c_end CONSTANT uuid := 'ffffffff-ffff-ffff-ffff-ffffffffffff';
-    r queen.group_resets;
-    v_last_id uuid;
-    v_ids uuid[];
-    v_written uuid[];
+    c_end CONSTANT uuid := 'ffffffff-ffff-ffff-ffff-ffffffffffff'; -- last_id when only the last step remains
+    r_reset queen.group_resets;
+    v_is_deletion boolean;
+    v_last_id uuid; -- the step's last partition, or NULL if it reaches the end
+    v_ids uuid[]; -- the step's partitions of this queue
+    v_written uuid[]; -- those of them that may have messages from the time of the seek on
+    r_excess record; -- the first open message that is too many for the step
     v_target bigint;
     v_skipped bigint;
-    r_excess record;
     r_seek record;
 BEGIN
     PERFORM queen._lock_group_cursors(p_queue_id, p_group);
-    SELECT * INTO r FROM queen.group_resets x WHERE x.queue_id = p_queue_id AND x.consumer_group = p_group;
+    SELECT * INTO r_reset FROM queen.group_resets x WHERE x.queue_id = p_queue_id AND x.consumer_group = p_group;
     IF NOT FOUND THEN
         RETURN 0;
-    ELSIF r.last_id = c_end OR r.keeps_started THEN -- release 8 has begun a seek back of a task, which ends where it is
+    END IF;
+    v_is_deletion := r_reset.since IS NULL;
+    IF r_reset.last_id = c_end THEN
         PERFORM queen._end_reset(p_queue_id, p_group);
-        IF r.since IS NULL THEN
-            PERFORM queen._forget_cursors(ARRAY[p_queue_id], p_group, r.mark);
+        IF v_is_deletion THEN
+            PERFORM queen._forget_cursors(ARRAY[p_queue_id], p_group, r_reset.mark);
         ELSE
-            PERFORM queen._restart_search(p_queue_id, p_group, r.since, r.mark);
+            PERFORM queen._restart_search(p_queue_id, p_group, r_reset.since, r_reset.mark);
         END IF;
         RETURN 0;
     END IF;
+
+    -- Choose the partitions. The step ends before the one in which the open messages become too many. If that is the first,
+    -- the step only removes some of them.
     SELECT (array_agg(p.id))[p_partitions], array_agg(p.id) FILTER (WHERE p.queue_id = p_queue_id),
         array_agg(p.id) FILTER (WHERE p.queue_id = p_queue_id AND p.oldest_live_at IS NOT NULL
-            AND p.last_write_at >= queen._watermark_bound(date_trunc('second', r.since)))
+            AND p.last_write_at >= queen._watermark_bound(date_trunc('second', r_reset.since)))
     INTO v_last_id, v_ids, v_written
-    FROM (SELECT * FROM queen.log_partitions x WHERE x.id > r.last_id ORDER BY x.id LIMIT p_partitions) p;
-    -- The step ends before the partition in which the open messages become too many. If that is the first, it only
-    -- removes some of them.
-    SELECT u.id, u.n, m."offset" INTO r_excess
-    FROM unnest(v_ids) WITH ORDINALITY u (id, n)
+    FROM (SELECT * FROM queen.log_partitions x WHERE x.id > r_reset.last_id ORDER BY x.id LIMIT p_partitions) p;
+    SELECT chosen.id AS partition_id, chosen.place, opened."offset" INTO r_excess
+    FROM unnest(v_ids) WITH ORDINALITY chosen (id, place)
     CROSS JOIN LATERAL (
-        SELECT x."offset" FROM queen.log_open_messages x WHERE x.partition_id = u.id AND x.consumer_group = p_group
+        SELECT x."offset" FROM queen.log_open_messages x WHERE x.partition_id = chosen.id AND x.consumer_group = p_group
         ORDER BY x."offset" LIMIT queen._reset_batch_size() + 1
-    ) m
+    ) opened
     OFFSET queen._reset_batch_size() LIMIT 1;
-    IF r_excess.n = 1 THEN
-        PERFORM queen._lock_cursors(p_queue_id, p_group, ARRAY[r_excess.id], r.since, p_offset => NULL);
-        v_target := least(queen._reset_target(r_excess.id, r.since), r_excess."offset" - 1);
-        v_skipped := queen._skip_open(r_excess.id, p_group, -1, v_target, v_target);
-        PERFORM queen._skip_open(r_excess.id, p_group, v_target + 1, r_excess."offset" - 1, v_target);
+    IF r_excess.place = 1 THEN
+        PERFORM queen._lock_cursors(p_queue_id, p_group, ARRAY[r_excess.partition_id], r_reset.since, p_offset => NULL);
+        v_target := least(queen._reset_target(r_excess.partition_id, r_reset.since), r_excess."offset" - 1);
+        v_skipped := queen._skip_open(r_excess.partition_id, p_group, -1, v_target, v_target);
+        PERFORM queen._skip_open(r_excess.partition_id, p_group, v_target + 1, r_excess."offset" - 1, v_target);
         UPDATE queen.group_resets x SET skipped = x.skipped + v_skipped WHERE x.queue_id = p_queue_id AND x.consumer_group = p_group;
         RETURN 0;
-    ELSIF r_excess.n > 1 THEN
-        v_ids := v_ids[: r_excess.n - 1];
-        v_last_id := v_ids[r_excess.n - 1];
+    ELSIF r_excess.place > 1 THEN
+        v_ids := v_ids[: r_excess.place - 1];
+        v_last_id := v_ids[r_excess.place - 1];
         v_written := ARRAY(SELECT w.id FROM unnest(v_written) w (id) WHERE w.id <= v_last_id);
     END IF;
     UPDATE queen.group_resets x SET last_id = coalesce(v_last_id, c_end)
     WHERE x.queue_id = p_queue_id AND x.consumer_group = p_group;
-    IF r.since IS NULL THEN
+
+    -- Delete or move their cursors. In a partition without later messages, a seek moves only a cursor that has not finished it.
+    IF v_is_deletion THEN
         RETURN queen._delete_cursors(v_ids, p_group);
     END IF;
     v_ids := queen._unfinished_among(p_queue_id, p_group, ARRAY(SELECT unnest(v_ids) EXCEPT SELECT unnest(v_written)));
-    PERFORM queen._lock_cursors(p_queue_id, p_group, v_ids || v_written, r.since, p_offset => NULL);
+    PERFORM queen._lock_cursors(p_queue_id, p_group, v_ids || v_written, r_reset.since, p_offset => NULL);
     -- Until its start had committed, the group could complete later messages, which a seek to the end must not repeat.
-    IF r.since = r.started_at THEN
+    IF r_reset.since = r_reset.started_at THEN
         v_written := ARRAY(
-            SELECT h.id FROM queen.partition_head h
-            WHERE h.id = ANY (v_written) AND (
-                SELECT c.claimed_at IS NOT NULL AND c.next_due IS NULL AND c.committed > t.committed
-                FROM queen.log_consumers c, queen._position_before(h.id, h.log_start, h.head_offset, r.since, p_offset => NULL) t
-                WHERE c.partition_id = h.id AND c.consumer_group = p_group) IS NOT TRUE);
+            SELECT head.id FROM queen.partition_head head
+            WHERE head.id = ANY (v_written) AND (
+                SELECT cursors.claimed_at IS NOT NULL AND cursors.next_due IS NULL AND cursors.committed > target.committed
+                FROM queen.log_consumers cursors,
+                    queen._position_before(head.id, head.log_start, head.head_offset, r_reset.since, p_offset => NULL) target
+                WHERE cursors.partition_id = head.id AND cursors.consumer_group = p_group) IS NOT TRUE);
     END IF;
-    r_seek := queen._apply_seek(p_queue_id, p_group, v_ids || v_written, r.since, p_offset => NULL);
+    r_seek := queen._apply_seek(p_queue_id, p_group, v_ids || v_written, r_reset.since, p_offset => NULL);
     UPDATE queen.group_resets x SET skipped = x.skipped + r_seek.skipped WHERE x.queue_id = p_queue_id AND x.consumer_group = p_group;
     RETURN r_seek.cursors;
 END $$;
@@ -137,41 +145,43 @@ CREATE OR REPLACE FUNCTION queen._reset_target(p_partition_id uuid, p_since time
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN (
-        SELECT t.committed FROM queen.partition_head h, queen._position_before(h.id, h.log_start, h.head_offset, p_since,
-            p_offset => NULL) t
-        WHERE h.id = p_partition_id);
+        SELECT target.committed
+        FROM queen.partition_head head,
+            queen._position_before(head.id, head.log_start, head.head_offset, p_since, p_offset => NULL) target
+        WHERE head.id = p_partition_id);
 END $$;
 
 /*
  * Runs a step of one reset that its caller has not continued for ten seconds. ran is false if there is none, or if all
  * are blocked or fail. error then describes one of the failures.
  *
- * Locks:     as _continue_reset; waits up to 50 ms for each.
+ * Locks:     the group's advisory locks, the queue row, then a step's partitions, cursors, open messages and outcomes.
+ *            Waits up to 50 ms for each.
  */
 CREATE OR REPLACE FUNCTION queen._continue_abandoned_reset(p_partitions integer, OUT ran boolean, OUT error text)
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r record;
+    r_reset record;
     v_timeout text;
 BEGIN
     ran := false;
     -- A loop, so that a blocked or failing reset does not delay the others.
-    FOR r IN
+    FOR r_reset IN
         SELECT x.queue_id, x.consumer_group FROM queen.group_resets x
         WHERE x.continued_at NOT BETWEEN now() - interval '10 seconds' AND clock_timestamp()
           AND (SELECT q.deleted_at IS NULL FROM queen.queues q WHERE q.id = x.queue_id)
     LOOP
         BEGIN
             v_timeout := queen._limit_lock_wait('50ms');
-            PERFORM queen._continue_reset(r.queue_id, r.consumer_group, p_partitions);
+            PERFORM queen._continue_reset(r_reset.queue_id, r_reset.consumer_group, p_partitions);
             v_timeout := set_config('lock_timeout', v_timeout, true);
             ran := true;
             RETURN;
         EXCEPTION WHEN lock_not_available THEN
             NULL; -- the rollback also restores lock_timeout
         WHEN OTHERS THEN
-            error := format('the seek or deletion of group %s on %s failed: %s', r.consumer_group,
-                (SELECT queen._queue_label(q) FROM queen.queues q WHERE q.id = r.queue_id), sqlerrm);
+            error := format('the seek or deletion of group %s on %s failed: %s', r_reset.consumer_group,
+                (SELECT queen._queue_label(q) FROM queen.queues q WHERE q.id = r_reset.queue_id), sqlerrm);
         END;
     END LOOP;
 END $$;
