@@ -37,7 +37,8 @@ WITH subject (place, precedence, title, pattern) AS (
     LEFT JOIN LATERAL (
         SELECT max(x.proname) FROM pg_proc x WHERE x.pronamespace = p.pronamespace AND x.proname > p.proname
             AND rtrim(x.proname, '0123456789') = rtrim(p.proname, '0123456789')
-            AND p.proname <> 'locate_jobs_v1') n (name) ON true -- its _v2 only continues a search
+            -- The README teaches push_v1 and pop_v1, and locate_jobs_v2 only continues a search.
+            AND p.proname NOT IN ('push_v1', 'pop_v1', 'locate_jobs_v1')) n (name) ON true
     WHERE p.pronamespace = 'queen'::regnamespace AND p.proname NOT LIKE '\_%' AND p.proname NOT LIKE 'log\_%'
         AND p.prorettype <> 'trigger'::regtype
 ), public_view AS (
