@@ -19579,7 +19579,8 @@ paths:
       x-access-level: read-write
   /api/v1/enqueue:
     post:
-      description: "Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error."
+      deprecated: true
+      description: "Use POST /api/v1/jobs, which does the same. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error."
       operationId: enqueue-task-jobs
       requestBody:
         content:
@@ -20086,7 +20087,7 @@ paths:
         - jobs
       x-access-level: read-only
     post:
-      description: "The same as POST /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error."
+      description: "Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error."
       operationId: enqueue-jobs
       requestBody:
         content:

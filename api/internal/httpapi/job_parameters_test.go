@@ -62,7 +62,7 @@ func TestACallHasOneFormWithAndWithoutEncryption(t *testing.T) {
 		}
 		for _, c := range cases {
 			label := fmt.Sprint(c.function, " ", c.payload, " encrypted: ", isEncrypted)
-			r := ts.Post("/api/v1/enqueue", fmt.Sprintf(`{"queue":%q,"jobs":[{"payload":%s,"headers":{%s}}]}`, c.function, c.payload, c.headers))
+			r := ts.Post("/api/v1/jobs", fmt.Sprintf(`{"queue":%q,"jobs":[{"payload":%s,"headers":{%s}}]}`, c.function, c.payload, c.headers))
 			if c.stored == "" {
 				require.Equal(t, http.StatusBadRequest, r.Status, label)
 				require.Contains(t, r.Failure(t).Text, "header regent-arguments", label)

@@ -21,7 +21,7 @@ func TestEnqueueAppliesTheRulesOfAnEncryptedTask(t *testing.T) {
 	define(t, ts, `{"jobs":{"unique":true,"expiresMs":3600000}}`)
 	ts.SetEncryption("q", true)
 	ofClient := enqueueJobs(ts, `{"payload":1,"unique":true}`)[0]
-	r := ts.Post("/api/v1/enqueue", `{"queue":"q","jobs":[{"payload":1},{"payload":2}]}`)
+	r := ts.Post("/api/v1/jobs", `{"queue":"q","jobs":[{"payload":1},{"payload":2}]}`)
 	jobs := apitest.DecodeOK[wire.EnqueueResponse](t, r).Jobs
 	require.Equal(t, ofClient.Reference, jobs[0].Reference)
 	require.NotNil(t, jobOf(ts, jobs[1].Reference).ExpiresAt)

@@ -37,10 +37,13 @@ func (h *enqueueHandler) register(api *router) {
 				{Reference: wire.Reference("emails", "Default", "welcome-7", wire.AtOffset(1090)), TransactionID: "welcome-7"}}})},
 		}
 	}
-	route(api, auth.WriteOnly, operation("enqueue-task-jobs", "/api/v1/enqueue", "Enqueue jobs of a task",
+	route(api, auth.WriteOnly, operation("enqueue-jobs", "/api/v1/jobs", "Enqueue jobs",
 		"Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it has its own. "+
 			"If the task's code computes a key, partition or uniqueKey is required."), h.enqueue)
-	route(api, auth.WriteOnly, operation("enqueue-jobs", "/api/v1/jobs", "Enqueue jobs", "The same as POST /api/v1/enqueue."), h.enqueue)
+	// The command line of release 9 calls this route, and is upgraded after the servers.
+	former := operation("enqueue-task-jobs", "/api/v1/enqueue", "Enqueue jobs of a task", "Use POST /api/v1/jobs, which does the same.")
+	former.Deprecated = true
+	route(api, auth.WriteOnly, former, h.enqueue)
 }
 
 func (h *enqueueHandler) enqueue(ctx context.Context, in *enqueueInput) (*typedReply[wire.EnqueueResponse], error) {

@@ -137,11 +137,11 @@ func TestRerunOfAnEncryptedTask(t *testing.T) {
 	const enqueue = `{"queue":"q","jobs":[{"payload":"secret"}]}`
 	ts.Exec(`SELECT queen.define_job_queue_v1('q', '{"jobs": {"unique": true}}')`)
 	ts.SetEncryption("q", true)
-	ts.Do("POST", "/api/v1/enqueue", enqueue)
+	ts.Do("POST", "/api/v1/jobs", enqueue)
 	ts.AckAll(ts.Take("q", ""), "completed")
 
 	require.Contains(t, string(ts.Post("/api/v1/jobs/rerun", `{"task":"q"}`).Body), `"matched":1,"changed":1`)
-	require.Contains(t, string(ts.Post("/api/v1/enqueue", enqueue).Body), `"duplicate":true`, "the new job holds the hashed key")
+	require.Contains(t, string(ts.Post("/api/v1/jobs", enqueue).Body), `"duplicate":true`, "the new job holds the hashed key")
 	require.Zero(t, ts.QueryInt(`SELECT count(*) FROM queen.log_segments s WHERE s::text LIKE '%secret%'`))
 	require.Equal(t, "secret", ts.Pop("q", "").Messages[0].Data)
 }

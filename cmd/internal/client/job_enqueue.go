@@ -33,7 +33,7 @@ func (c *HTTP) Enqueue(ctx context.Context, task string, job wire.NewJob) (wire.
 	}
 	request := fmt.Appendf(nil, `{"queue":%s,"jobs":[{%s"payload":%s}]}`, JSONText(task), members, job.Payload)
 	body, err := c.Call(ctx, policy, func(ctx context.Context) (*http.Response, error) {
-		return c.EnqueueTaskJobsWithBody(ctx, JSONType, bytes.NewReader(request))
+		return c.EnqueueJobsWithBody(ctx, JSONType, bytes.NewReader(request))
 	})
 	response, err := Decoded[struct{ Jobs [1]wire.EnqueuedJob }](body, err)
 	return response.Jobs[0], err

@@ -10663,6 +10663,8 @@ type ReplayDeadLetterJSONRequestBody = ReplayRequest
 type EmitValuesJSONRequestBody = EmitRequest
 
 // EnqueueTaskJobsJSONRequestBody defines body for EnqueueTaskJobs for application/json ContentType.
+//
+// Deprecated: this type has been marked as deprecated upstream, but no `x-deprecated-reason` was set
 type EnqueueTaskJobsJSONRequestBody = EnqueueRequest
 
 // FetchJSONRequestBody defines body for Fetch for application/json ContentType.
@@ -11664,20 +11666,24 @@ type ClientInterface interface {
 
 	// EnqueueTaskJobsWithBody Enqueue jobs of a task
 	//
-	// Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+	// Use POST /api/v1/jobs, which does the same. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
 	//
 	// Takes any type of body and a specified content type.
 	//
 	// Corresponds with POST /api/v1/enqueue (the `EnqueueTaskJobs` operationId).
+	//
+	// Deprecated: this operation has been marked as deprecated upstream, but no `x-deprecated-reason` was set
 	EnqueueTaskJobsWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// EnqueueTaskJobs Enqueue jobs of a task
 	//
-	// Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+	// Use POST /api/v1/jobs, which does the same. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
 	//
 	// Takes a body of the `application/json` content type.
 	//
 	// Corresponds with POST /api/v1/enqueue (the `EnqueueTaskJobs` operationId).
+	//
+	// Deprecated: this operation has been marked as deprecated upstream, but no `x-deprecated-reason` was set
 	EnqueueTaskJobs(ctx context.Context, body EnqueueTaskJobsJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// FetchWithBody Read messages by offset
@@ -11725,7 +11731,7 @@ type ClientInterface interface {
 
 	// EnqueueJobsWithBody Enqueue jobs
 	//
-	// The same as POST /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+	// Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -11734,7 +11740,7 @@ type ClientInterface interface {
 
 	// EnqueueJobs Enqueue jobs
 	//
-	// The same as POST /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+	// Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -14241,11 +14247,12 @@ func (c *Client) EmitValues(ctx context.Context, body EmitValuesJSONRequestBody,
 
 // EnqueueTaskJobsWithBody Enqueue jobs of a task
 //
-// Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+// Use POST /api/v1/jobs, which does the same. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
 //
 // Takes any type of body and a specified content type.
 //
 // Corresponds with POST /api/v1/enqueue (the `EnqueueTaskJobs` operationId).
+// Deprecated: this operation has been marked as deprecated upstream, but no `x-deprecated-reason` was set
 func (c *Client) EnqueueTaskJobsWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
 	req, err := NewEnqueueTaskJobsRequestWithBody(c.Server, contentType, body)
 	if err != nil {
@@ -14260,11 +14267,12 @@ func (c *Client) EnqueueTaskJobsWithBody(ctx context.Context, contentType string
 
 // EnqueueTaskJobs Enqueue jobs of a task
 //
-// Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+// Use POST /api/v1/jobs, which does the same. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
 //
 // Takes a body of the `application/json` content type.
 //
 // Corresponds with POST /api/v1/enqueue (the `EnqueueTaskJobs` operationId).
+// Deprecated: this operation has been marked as deprecated upstream, but no `x-deprecated-reason` was set
 func (c *Client) EnqueueTaskJobs(ctx context.Context, body EnqueueTaskJobsJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
 	req, err := NewEnqueueTaskJobsRequest(c.Server, body)
 	if err != nil {
@@ -14372,7 +14380,7 @@ func (c *Client) FindJob(ctx context.Context, params *FindJobParams, reqEditors 
 
 // EnqueueJobsWithBody Enqueue jobs
 //
-// The same as POST /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+// Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
 //
 // Takes any type of body and a specified content type.
 //
@@ -14391,7 +14399,7 @@ func (c *Client) EnqueueJobsWithBody(ctx context.Context, contentType string, bo
 
 // EnqueueJobs Enqueue jobs
 //
-// The same as POST /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+// Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -29334,20 +29342,24 @@ type ClientWithResponsesInterface interface {
 
 	// EnqueueTaskJobsWithBodyWithResponse Enqueue jobs of a task
 	//
-	// Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+	// Use POST /api/v1/jobs, which does the same. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with POST /api/v1/enqueue (the `EnqueueTaskJobs` operationId).
+	//
+	// Deprecated: this operation has been marked as deprecated upstream, but no `x-deprecated-reason` was set
 	EnqueueTaskJobsWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*EnqueueTaskJobsReply, error)
 
 	// EnqueueTaskJobsWithResponse Enqueue jobs of a task
 	//
-	// Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+	// Use POST /api/v1/jobs, which does the same. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with POST /api/v1/enqueue (the `EnqueueTaskJobs` operationId).
+	//
+	// Deprecated: this operation has been marked as deprecated upstream, but no `x-deprecated-reason` was set
 	EnqueueTaskJobsWithResponse(ctx context.Context, body EnqueueTaskJobsJSONRequestBody, reqEditors ...RequestEditorFn) (*EnqueueTaskJobsReply, error)
 
 	// FetchWithBodyWithResponse Read messages by offset
@@ -29397,7 +29409,7 @@ type ClientWithResponsesInterface interface {
 
 	// EnqueueJobsWithBodyWithResponse Enqueue jobs
 	//
-	// The same as POST /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+	// Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -29406,7 +29418,7 @@ type ClientWithResponsesInterface interface {
 
 	// EnqueueJobsWithResponse Enqueue jobs
 	//
-	// The same as POST /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+	// Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -50982,11 +50994,13 @@ func (c *ClientWithResponses) EmitValuesWithResponse(ctx context.Context, body E
 
 // EnqueueTaskJobsWithBodyWithResponse Enqueue jobs of a task
 //
-// Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+// Use POST /api/v1/jobs, which does the same. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
 // Corresponds with POST /api/v1/enqueue (the `EnqueueTaskJobs` operationId).
+//
+// Deprecated: this operation has been marked as deprecated upstream, but no `x-deprecated-reason` was set
 func (c *ClientWithResponses) EnqueueTaskJobsWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*EnqueueTaskJobsReply, error) {
 	rsp, err := c.EnqueueTaskJobsWithBody(ctx, contentType, body, reqEditors...)
 	if err != nil {
@@ -50997,11 +51011,12 @@ func (c *ClientWithResponses) EnqueueTaskJobsWithBodyWithResponse(ctx context.Co
 
 // EnqueueTaskJobsWithResponse Enqueue jobs of a task
 //
-// Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+// Use POST /api/v1/jobs, which does the same. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
 // Corresponds with POST /api/v1/enqueue (the `EnqueueTaskJobs` operationId).
+// Deprecated: this operation has been marked as deprecated upstream, but no `x-deprecated-reason` was set
 func (c *ClientWithResponses) EnqueueTaskJobsWithResponse(ctx context.Context, body EnqueueTaskJobsJSONRequestBody, reqEditors ...RequestEditorFn) (*EnqueueTaskJobsReply, error) {
 	rsp, err := c.EnqueueTaskJobs(ctx, body, reqEditors...)
 	if err != nil {
@@ -51087,7 +51102,7 @@ func (c *ClientWithResponses) FindJobWithResponse(ctx context.Context, params *F
 
 // EnqueueJobsWithBodyWithResponse Enqueue jobs
 //
-// The same as POST /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+// Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -51102,7 +51117,7 @@ func (c *ClientWithResponses) EnqueueJobsWithBodyWithResponse(ctx context.Contex
 
 // EnqueueJobsWithResponse Enqueue jobs
 //
-// The same as POST /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+// Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //

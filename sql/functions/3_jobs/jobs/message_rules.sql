@@ -37,7 +37,7 @@ BEGIN
             to_json(r_queue.name)), 'partition');
     ELSIF v_unmet[1] = 'unique' THEN
         PERFORM queen._raise('QN400', format('task %s is unique, and an encrypted message cannot be compared with its jobs; use the '
-            'task''s own calls, regent job enqueue or POST /api/v1/enqueue', to_json(r_queue.name)), 'queue');
+            'task''s own calls, regent job enqueue or POST /api/v1/jobs', to_json(r_queue.name)), 'queue');
     ELSIF v_unmet[1] = 'needsUniqueKey' THEN
         PERFORM queen._raise('QN400', format('the header regent-unique-key is required: give the unique key that the code of task %s '
             'computes for this job', to_json(r_queue.name)), 'headers');

@@ -554,7 +554,9 @@ export const emitValues = <ThrowOnError extends boolean = false>(options: Option
 /**
  * Enqueue jobs of a task
  *
- * Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+ * Use POST /api/v1/jobs, which does the same. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+ *
+ * @deprecated
  */
 export const enqueueTaskJobs = <ThrowOnError extends boolean = false>(options: Options<EnqueueTaskJobsData, ThrowOnError>): RequestResult<EnqueueTaskJobsResponses, EnqueueTaskJobsErrors, ThrowOnError> => (options.client ?? client).post<EnqueueTaskJobsResponses, EnqueueTaskJobsErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -610,7 +612,7 @@ export const findJob = <ThrowOnError extends boolean = false>(options: Options<F
 /**
  * Enqueue jobs
  *
- * The same as POST /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+ * Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
  */
 export const enqueueJobs = <ThrowOnError extends boolean = false>(options: Options<EnqueueJobsData, ThrowOnError>): RequestResult<EnqueueJobsResponses, EnqueueJobsErrors, ThrowOnError> => (options.client ?? client).post<EnqueueJobsResponses, EnqueueJobsErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],

@@ -102,9 +102,11 @@ def sync_detailed(
 ) -> Response[EnqueueResponse | Error]:
     """Enqueue jobs
 
-     The same as POST /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if
-    every job has a transactionId: those that the first attempt has stored are then duplicates. The
-    quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+     Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it
+    has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs
+    or none, and never spools them. A retry is safe if every job has a transactionId: those that the
+    first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed
+    jobs. An unknown member is an error.
 
     Args:
         body (EnqueueRequest):
@@ -135,9 +137,11 @@ def sync(
 ) -> EnqueueResponse | Error | None:
     """Enqueue jobs
 
-     The same as POST /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if
-    every job has a transactionId: those that the first attempt has stored are then duplicates. The
-    quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+     Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it
+    has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs
+    or none, and never spools them. A retry is safe if every job has a transactionId: those that the
+    first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed
+    jobs. An unknown member is an error.
 
     Args:
         body (EnqueueRequest):
@@ -163,9 +167,11 @@ async def asyncio_detailed(
 ) -> Response[EnqueueResponse | Error]:
     """Enqueue jobs
 
-     The same as POST /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if
-    every job has a transactionId: those that the first attempt has stored are then duplicates. The
-    quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+     Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it
+    has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs
+    or none, and never spools them. A retry is safe if every job has a transactionId: those that the
+    first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed
+    jobs. An unknown member is an error.
 
     Args:
         body (EnqueueRequest):
@@ -194,9 +200,11 @@ async def asyncio(
 ) -> EnqueueResponse | Error | None:
     """Enqueue jobs
 
-     The same as POST /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if
-    every job has a transactionId: those that the first attempt has stored are then duplicates. The
-    quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+     Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it
+    has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs
+    or none, and never spools them. A retry is safe if every job has a transactionId: those that the
+    first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed
+    jobs. An unknown member is an error.
 
     Args:
         body (EnqueueRequest):

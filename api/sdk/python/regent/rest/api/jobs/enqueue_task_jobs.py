@@ -102,11 +102,9 @@ def sync_detailed(
 ) -> Response[EnqueueResponse | Error]:
     """Enqueue jobs of a task
 
-     Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it
-    has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs
-    or none, and never spools them. A retry is safe if every job has a transactionId: those that the
-    first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed
-    jobs. An unknown member is an error.
+     Use POST /api/v1/jobs, which does the same. Stores all jobs or none, and never spools them. A retry
+    is safe if every job has a transactionId: those that the first attempt has stored are then
+    duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
 
     Args:
         body (EnqueueRequest):
@@ -137,11 +135,9 @@ def sync(
 ) -> EnqueueResponse | Error | None:
     """Enqueue jobs of a task
 
-     Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it
-    has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs
-    or none, and never spools them. A retry is safe if every job has a transactionId: those that the
-    first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed
-    jobs. An unknown member is an error.
+     Use POST /api/v1/jobs, which does the same. Stores all jobs or none, and never spools them. A retry
+    is safe if every job has a transactionId: those that the first attempt has stored are then
+    duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
 
     Args:
         body (EnqueueRequest):
@@ -167,11 +163,9 @@ async def asyncio_detailed(
 ) -> Response[EnqueueResponse | Error]:
     """Enqueue jobs of a task
 
-     Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it
-    has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs
-    or none, and never spools them. A retry is safe if every job has a transactionId: those that the
-    first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed
-    jobs. An unknown member is an error.
+     Use POST /api/v1/jobs, which does the same. Stores all jobs or none, and never spools them. A retry
+    is safe if every job has a transactionId: those that the first attempt has stored are then
+    duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
 
     Args:
         body (EnqueueRequest):
@@ -200,11 +194,9 @@ async def asyncio(
 ) -> EnqueueResponse | Error | None:
     """Enqueue jobs of a task
 
-     Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it
-    has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs
-    or none, and never spools them. A retry is safe if every job has a transactionId: those that the
-    first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed
-    jobs. An unknown member is an error.
+     Use POST /api/v1/jobs, which does the same. Stores all jobs or none, and never spools them. A retry
+    is safe if every job has a transactionId: those that the first attempt has stored are then
+    duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
 
     Args:
         body (EnqueueRequest):
