@@ -5,25 +5,22 @@ REGENT_DIRECT_DATABASE is an alias that does not. REGENT_OPTIONS holds further a
 pool_size and push_middleware.
 """
 
-import importlib
-from typing import TYPE_CHECKING
-
 from ._client import regent
 
-if TYPE_CHECKING:
-    from ._backend import Backend
-    from ._extensions import (
-        aspawn,
-        aspawn_many,
-        enqueue_many,
-        find_job,
-        job_of,
-        jobs_of,
-        options,
-        set_schedule,
-        spawn,
-        spawn_many,
-    )
+# A project that has only Regent's own tasks needs neither Django 6 nor the backport of django.tasks.
+lazy from ._backend import Backend
+lazy from ._extensions import (
+    aspawn,
+    aspawn_many,
+    enqueue_many,
+    find_job,
+    job_of,
+    jobs_of,
+    options,
+    set_schedule,
+    spawn,
+    spawn_many,
+)
 
 __all__ = [
     "Backend",
@@ -39,10 +36,3 @@ __all__ = [
     "spawn",
     "spawn_many",
 ]
-
-
-def __getattr__(name: str) -> object:
-    """A project that has only Regent's own tasks needs neither Django 6 nor the backport of django.tasks."""
-    if name not in __all__:
-        raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
-    return getattr(importlib.import_module("._backend" if name == "Backend" else "._extensions", __name__), name)
