@@ -5,9 +5,7 @@ import (
 	"context"
 	"encoding/base64"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"net/http"
 	"strings"
 
 	"regent.local/regent/api/sdk/go/rest"
@@ -30,68 +28,51 @@ func queueOf(reference string) (string, bool) {
 	return fields[0], err == nil && len(fields) >= 4
 }
 
-// JobStatus is [Job.Status] with the server's response as its result. Prefer [Client.Job].
-func (c *Client) JobStatus(ctx context.Context, reference, group string) (rest.Job, error) {
-	return c.job(ctx, reference, func(ctx context.Context) (*http.Response, error) {
-		return c.GetJob(ctx, reference, &rest.GetJobParams{ConsumerGroup: optional(group)})
-	})
-}
-
-// CancelJob is [Job.Cancel] with the server's response as its result. Prefer [Client.Job].
-func (c *Client) CancelJob(ctx context.Context, reference, group string, options ...CancelOption) (rest.Job, error) {
-	return c.job(ctx, reference, func(ctx context.Context) (*http.Response, error) {
-		return c.ClientWithResponses.CancelJob(ctx, reference, &rest.CancelJobParams{ConsumerGroup: optional(group), Force: optional(isForced(options))})
-	})
-}
-
-// RetryJob is [Job.Retry] with the server's response as its result. Prefer [Client.Job].
-func (c *Client) RetryJob(ctx context.Context, reference, group string) (rest.Job, error) {
-	return c.job(ctx, reference, func(ctx context.Context) (*http.Response, error) {
-		return c.ClientWithResponses.RetryJob(ctx, reference, &rest.RetryJobParams{ConsumerGroup: optional(group)})
-	})
-}
-
-func (c *Client) job(ctx context.Context, reference string, send func(context.Context) (*http.Response, error)) (rest.Job, error) {
-	if reference == "" {
-		return rest.Job{}, errors.New("the reference is empty")
-	}
-	return call[rest.Job](ctx, c, transient, send)
-}
-
-// jobStatement calls a function whose name replaces FUNCTION, and whose further arguments replace OPTIONS.
+// jobStatement calls a function whose name replaces FUNCTION, and whose further arguments replace OPTIONS. DETAILS stands
+// for further members.
 const jobStatement = `
-SELECT json_build_object('state', j.state, 'queue', j.queue, 'partition', j.partition, 'transactionId', j.transaction_id,
-    'partitionId', j.partition_id, 'offset', j."offset", 'consumerGroup', j.consumer_group, 'attempts', j.attempts,
-    'lastError', j.last_error, 'worker', j.worker, 'runAt', j.run_at, 'limited', j.limited,
-    'deadLetterId', j.dead_letter_id, 'outputText', j.output::text)::text
+SELECT json_build_object('state', j.state, 'attempts', j.attempts, 'lastError', j.last_error, 'worker', j.worker,
+    'runAt', j.run_at, 'outputText', j.output::text DETAILS)::text
 FROM queen.FUNCTION($1, OPTIONS p_group => $2::text::json #>> '{}') AS j`
 
-// JobStatus is Client.JobStatus inside the transaction, whose pushes it sees. An encrypted output is returned as stored.
-// It has no progress or expiry.
-func (t *DatabaseTransaction) JobStatus(ctx context.Context, reference, group string) (rest.Job, error) {
+// jobDetails are the members that get_job_v2 has, and the result of a cancellation lacks.
+const jobDetails = `, 'startedAt', j.started_at, 'finishedAt', j.finished_at, 'outputError', j.output_error,
+    'outputPending', j.output_pending, 'progressText', j.progress::text, 'expiresAt', j.expires_at, 'expired', j.expired,
+    'postponed', CASE WHEN j.state = 'retrying' AND j.run_at IS NOT NULL
+        THEN queen.describe_job_v1(j.reference, $2::text::json #>> '{}') -> 'postponed' END`
+
+// JobStatus is [Job.Status] inside the transaction, whose pushes it sees. An encrypted output is returned as stored.
+func (t *DatabaseTransaction) JobStatus(ctx context.Context, reference, group string) (JobStatus[json.RawMessage], error) {
+	job := t.job(reference, group)
 	if t.client.isCaptured() {
-		return t.client.JobStatus(ctx, reference, group)
+		return job.Status(ctx)
 	}
-	return t.job(ctx, "get_job_v1", "", reference, group)
+	return t.queryJob(ctx, job, strings.NewReplacer("FUNCTION", "get_job_v2", "OPTIONS", "", "DETAILS", jobDetails))
 }
 
-// CancelJob is Client.CancelJob inside the transaction, which must be READ COMMITTED.
-func (t *DatabaseTransaction) CancelJob(ctx context.Context, reference, group string, options ...CancelOption) (rest.Job, error) {
+// CancelJob is [Job.Cancel] inside the transaction, which must be READ COMMITTED.
+func (t *DatabaseTransaction) CancelJob(ctx context.Context, reference, group string, options ...CancelOption) (JobStatus[json.RawMessage], error) {
+	job := t.job(reference, group)
 	if t.client.isCaptured() {
-		return t.client.CancelJob(ctx, reference, group, options...)
+		return job.Cancel(ctx, options...)
 	}
-	return t.job(ctx, "cancel_job_v2", fmt.Sprintf("p_force => %t,", isForced(options)), reference, group)
+	force := fmt.Sprintf("p_force => %t,", isForced(options))
+	return t.queryJob(ctx, job, strings.NewReplacer("FUNCTION", "cancel_job_v2", "OPTIONS", force, "DETAILS", ""))
 }
 
-func (t *DatabaseTransaction) job(ctx context.Context, function, options, reference, group string) (rest.Job, error) {
+func (t *DatabaseTransaction) job(reference, group string) *Job[json.RawMessage] {
+	queue, _ := queueOf(reference) // the function refuses an invalid reference
+	return &Job[json.RawMessage]{jobHandle{client: t.client, reference: reference}, queue, group}
+}
+
+func (t *DatabaseTransaction) queryJob(ctx context.Context, job *Job[json.RawMessage], call *strings.Replacer) (JobStatus[json.RawMessage], error) {
 	var row struct {
 		rest.Job
-		OutputText *string
+		OutputText, ProgressText string
 	}
-	err := t.query.call(ctx, strings.NewReplacer("FUNCTION", function, "OPTIONS", options).Replace(jobStatement), reference, optional(group), &row)
-	if row.OutputText != nil {
-		row.Output = json.RawMessage(*row.OutputText)
+	if err := t.query.call(ctx, call.Replace(jobStatement), job.reference, optional(job.group), &row); err != nil {
+		return JobStatus[json.RawMessage]{}, err
 	}
-	row.Reference = reference
-	return row.Job, err
+	row.Output, row.Progress = json.RawMessage(row.OutputText), json.RawMessage(row.ProgressText)
+	return job.lenientStatus(row.Job), nil
 }

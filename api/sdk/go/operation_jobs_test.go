@@ -24,9 +24,9 @@ func TestJobs(t *testing.T) {
 	must(database.Pool.Exec(ctx, `SELECT queen.configure_queue_v1('q', '{"ordered": false}')`))
 
 	pushed := must(regent.Push(ctx, c, "q", urgent))[0].Reference
-	require.Contains(t, must(c.JobStatus(ctx, regent.JobReference("q", "", "é"), "")).Partition, "Default-high-")
-	require.Equal(t, rest.JobPending, must(c.RetryJob(ctx, pushed, "")).State)
-	require.Equal(t, rest.JobCanceled, must(c.CancelJob(ctx, pushed, "__QUEUE_MODE__")).State)
+	require.Contains(t, must(c.GetJobWithResponse(ctx, regent.JobReference("q", "", "é"), nil)).JSON200.Partition, "Default-high-")
+	require.Equal(t, rest.JobPending, must(must(c.Job(pushed)).Retry(ctx)).State)
+	require.Equal(t, rest.JobCanceled, must(must(c.Job(pushed)).InGroup("__QUEUE_MODE__").Cancel(ctx)).State)
 
 	low, timers := &regent.Headers{"regent-priority": "low"}, regent.NewTimers(c, "q")
 	timer := must(timers.Schedule(ctx, regent.Timer{Key: "k", Delay: time.Hour, Priority: regent.PriorityLow})).Reference
@@ -42,7 +42,7 @@ func TestJobs(t *testing.T) {
 		must(within.Schedule(ctx, "q", regent.Timer{Key: "l", ID: "id", At: time.Date(2030, 1, 1, 0, 0, 0, 999_000, time.UTC)})).Reference)
 	require.Equal(t, rest.JobCanceled, must(within.CancelJob(ctx, timer, "")).State)
 	require.NoError(t, tx.Rollback(ctx))
-	require.Equal(t, rest.JobScheduled, must(c.JobStatus(ctx, timer, "")).State)
+	require.Equal(t, rest.JobScheduled, must(must(c.Job(timer)).Status(ctx)).State)
 
 	group := regent.NewQueue(c, "q").Group("g")
 	limited := must(group.SetControls(ctx, regent.PartitionConcurrency(2), regent.PartitionRate(3, 4)))

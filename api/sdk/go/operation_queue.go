@@ -50,9 +50,7 @@ type RedriveOptions struct {
 	ID string
 	// Error is text that the dead letter's error must contain.
 	Error string
-	// OnlyGroup states the default, which is that each message is delivered only to the group that failed.
-	OnlyGroup bool
-	// AllGroups delivers each message to every group, including those that have already handled it.
+	// AllGroups delivers each message to every group, including those that have already handled it, and not only to the one that failed.
 	AllGroups bool
 }
 
@@ -62,7 +60,7 @@ func (q *Queue) Redrive(ctx context.Context, o RedriveOptions) (total rest.Redri
 	c := q.client
 	body := rest.DeadLetterBatchRequest{
 		Queue: &q.name, ConsumerGroup: optional(o.Group), Partition: optional(o.Partition), TransactionID: optional(o.ID), Error: optional(o.Error),
-		OnlyGroup: optional(o.OnlyGroup), AllGroups: optional(o.AllGroups),
+		AllGroups: optional(o.AllGroups),
 	}
 	// The database's time is the upper bound, so that a message that fails again is not redriven again.
 	summary, err := call[struct{ At time.Time }](ctx, c, transient, func(ctx context.Context) (*http.Response, error) {

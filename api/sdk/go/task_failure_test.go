@@ -70,7 +70,7 @@ func (f taskFixture) lastFailure(t *testing.T) {
 	require.Equal(t, regent.Headers{"tenant": "acme"}, failure.Headers)
 	require.Equal(t, []any{&order{Number: 7}, "last=true"}, []any{failure.Payload, failure.Error})
 	requireFailure(t, must(task.Job(f.c, failure.Reference)), rest.JobDeadLetter, "last=true")
-	require.Equal(t, failure.DeadLetterID, *must(f.c.JobStatus(t.Context(), job.Reference(), "")).DeadLetterID)
+	require.Equal(t, failure.DeadLetterID, *must(f.c.GetJobWithResponse(t.Context(), job.Reference(), nil)).JSON200.DeadLetterID)
 	require.Regexp(t, `^.*level=WARN .*last=false.*\n.*level=ERROR .*last=true.*\n$`, log.String())
 
 	must(regent.Push(t.Context(), f.c, task.Name(), regent.Item[string]{Value: "text"}))

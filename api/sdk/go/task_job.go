@@ -114,14 +114,16 @@ func (j *Job[R]) Canceling() bool { return j.canceling }
 
 // Status returns the job's state, attempts, last error, progress and output.
 func (j *Job[R]) Status(ctx context.Context) (JobStatus[R], error) {
-	return j.call(ctx, (*Client).JobStatus)
+	return j.call(ctx, func(ctx context.Context) (*http.Response, error) {
+		return j.client.GetJob(ctx, j.reference, &rest.GetJobParams{ConsumerGroup: optional(j.group)})
+	})
 }
 
 // Cancel cancels the job and returns its status. The state canceling means that it will not be retried, but that a worker has
 // it, or that its children or its OnCancel have not ended. A dead letter is canceled only if its task has OnCancel.
 func (j *Job[R]) Cancel(ctx context.Context, options ...CancelOption) (JobStatus[R], error) {
-	return j.call(ctx, func(c *Client, ctx context.Context, reference, group string) (rest.Job, error) {
-		return c.CancelJob(ctx, reference, group, options...)
+	return j.call(ctx, func(ctx context.Context) (*http.Response, error) {
+		return j.client.CancelJob(ctx, j.reference, &rest.CancelJobParams{ConsumerGroup: optional(j.group), Force: optional(isForced(options))})
 	})
 }
 
@@ -143,7 +145,9 @@ func isForced(options []CancelOption) bool {
 
 // Retry ends the job's back-off and returns its status.
 func (j *Job[R]) Retry(ctx context.Context) (JobStatus[R], error) {
-	return j.call(ctx, (*Client).RetryJob)
+	return j.call(ctx, func(ctx context.Context) (*http.Response, error) {
+		return j.client.RetryJob(ctx, j.reference, &rest.RetryJobParams{ConsumerGroup: optional(j.group)})
+	})
 }
 
 // JobRedriveOptions holds the options of [Job.Redrive]. The zero value is valid.
@@ -166,11 +170,11 @@ func (j *Job[R]) Redrive(ctx context.Context, o JobRedriveOptions) (rest.Redrive
 	})
 }
 
-func (j *Job[R]) call(ctx context.Context, operation func(*Client, context.Context, string, string) (rest.Job, error)) (JobStatus[R], error) {
+func (j *Job[R]) call(ctx context.Context, send func(context.Context) (*http.Response, error)) (JobStatus[R], error) {
 	if j.client == nil {
 		return JobStatus[R]{}, errNoClient
 	}
-	job, err := operation(j.client, ctx, j.reference, j.group)
+	job, err := call[rest.Job](ctx, j.client, transient, send)
 	if err != nil {
 		return JobStatus[R]{}, err
 	}

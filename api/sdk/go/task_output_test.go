@@ -30,7 +30,7 @@ func (f taskFixture) ownAcks(t *testing.T) {
 		case "SQL", "nothing":
 			err = pgx.BeginFunc(ctx, f.Pool, func(tx pgx.Tx) error { return regent.WithinPgx(nil, tx).Ack(ctx, m.PoppedMessage) })
 		}
-		if must(f.c.JobStatus(ctx, m.Reference(), "")).OutputPending != nil {
+		if must(must(f.c.Job(m.Reference())).Status(ctx)).OutputPending {
 			pending.Add(1)
 		}
 		if strings.HasPrefix(m.Value, "nothing") {

@@ -115,7 +115,7 @@ func (f stepFixture) forcedCancel(t *testing.T) {
 	o := intOptions{OnCancel: func(context.Context, regent.Cancellation[int]) error { hooks.add("hook"); return nil }}
 	task := stepTask(t, o, func(ctx context.Context, m regent.Message[int]) (any, error) {
 		return regent.Step(ctx, "long", func(ctx context.Context) (any, error) {
-			must(f.c.CancelJob(ctx, m.Reference(), ""))
+			must(must(f.c.Job(m.Reference())).Cancel(ctx))
 			causes <- awaitCancellation(ctx)
 			<-ctx.Done()
 			causes <- context.Cause(ctx)

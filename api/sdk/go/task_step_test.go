@@ -688,7 +688,7 @@ func (f stepFixture) cancelBetweenSteps(t *testing.T) {
 	results, reports := make(chan []any, 10), new(lockedLog)
 	task := stepTask(t, intOptions{}, func(ctx context.Context, m regent.Message[int]) (any, error) {
 		value, err := regent.Step(ctx, "a", func(context.Context) (int, error) {
-			return 7, errorOf(f.c.CancelJob(t.Context(), m.Reference(), ""))
+			return 7, errorOf(must(f.c.Job(m.Reference())).Cancel(t.Context()))
 		})
 		results <- []any{value, err, errorOf(ran.step(ctx, "b", nil))}
 		return nil, nil

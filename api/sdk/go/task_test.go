@@ -147,7 +147,7 @@ func (f taskFixture) outputs(t *testing.T) {
 	require.Nil(t, must(wait(t, must(optional.Enqueue(ctx, f.c, order{})))))
 	without := must(plain.Enqueue(ctx, f.c, order{}))
 	must(wait(t, without))
-	require.Nil(t, must(f.c.JobStatus(ctx, without.Reference(), "")).Output)
+	require.Nil(t, must(f.c.GetJobWithResponse(ctx, without.Reference(), nil)).JSON200.Output)
 
 	_, err = doubling.Job(f.c, without.Reference())
 	require.ErrorContains(t, err, "not that of a job of task")

@@ -32,7 +32,7 @@ type Message[T any] struct {
 	queue string
 }
 
-// Reference identifies the message's job, for [Task.Job] and [Client.JobStatus]. For a delayed job, it is another text
+// Reference identifies the message's job, for [Task.Job] and [Client.Job]. For a delayed job, it is another text
 // than the one from its enqueue. It is empty if the message has not been delivered, as in [Task.Call].
 func (m Message[T]) Reference() string {
 	if m.queue == "" {

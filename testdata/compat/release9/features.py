@@ -96,7 +96,7 @@ def print_timeout(error: BaseException, _message: PoppedMessage | None) -> None:
 stop.clear()
 regent.consume(second, wait_for_timeout, group="app", timeout=0.05, backoff=3600, stop=stop, on_error=print_timeout)
 regent.queue(second).group("app").dead_letter("Default", 0, "set aside")
-print("redriven", regent.queue(second).redrive(error="set aside", only_group=True).moved)
+print("redriven", regent.queue(second).redrive(error="set aside").moved)
 regent.push(second, Item(Job("next")))
 
 

@@ -59,7 +59,7 @@ await regent.consume(second, { group: 'app', timeoutMs: 50, backoffMs: HOUR, sig
   if (!signal.aborted) await once(signal, 'abort');
 });
 await regent.queue(second).group('app').deadLetter('Default', 0, 'set aside');
-console.log(`redriven ${(await regent.queue(second).redrive({ error: 'set aside', onlyGroup: true })).moved}`);
+console.log(`redriven ${(await regent.queue(second).redrive({ error: 'set aside' })).moved}`);
 await regent.push(second, { value: 'next' });
 stop = new AbortController();
 await regent.consumeBatch<string>(second, { group: 'app', from: 'earliest', signal: stop.signal }, (messages) => {

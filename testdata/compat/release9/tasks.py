@@ -14,7 +14,9 @@ from uuid import UUID
 
 import psycopg
 
-from regent import DeadLetter, JobFailed, Message, Regent, Task
+from regent import DeadLetter, JobFailed, Message, Regent, Task, check
+from regent.rest.api.jobs import get_job
+from regent.rest.models import Job
 
 url, token, queue, *arguments = sys.argv[1:]
 regent = Regent(url, token=token)
@@ -107,9 +109,11 @@ def store() -> list[str]:
 
 def finish(references: list[str]) -> None:
     completed, dead, canceled, scheduled, low, high, first, second, replaced, newest, due = references
-    print("states", *(regent.job_status(r).state for r in (completed, dead, canceled, scheduled, low, first)))
+    print("states", *(regent.job(r).status().state for r in (completed, dead, canceled, scheduled, low, first)))
     for reference in (low, high):
-        print("priority", regent.job_status(reference).partition.split("-")[1])
+        found = check(get_job.sync_detailed(reference, client=regent.rest))
+        assert isinstance(found, Job)
+        print("priority", found.partition.split("-")[1])
     status = early.job(dead).retry()
     print("failed", status.attempts, "times" if "out of stock" in (status.last_error or "") else status.last_error)
     print("canceled", urgent.job(canceled).cancel().state)

@@ -1,7 +1,7 @@
 // Written against the TypeScript client of release 9.
 import { isDeepStrictEqual } from 'node:util';
 import pg from 'pg';
-import { DeadLetter, JobFailed, Regent, type AnyTask } from 'regent-client';
+import { api, check, DeadLetter, JobFailed, Regent, type AnyTask } from 'regent-client';
 
 const [url, token, queue, ...args] = process.argv.slice(2);
 const regent = new Regent(url, { token });
@@ -81,9 +81,11 @@ async function store(): Promise<string[]> {
 }
 
 async function finish([completed, dead, canceled, scheduled, low, high, first, second, replaced, newest, due]: string[]): Promise<void> {
-  const statuses = await Promise.all([completed, dead, canceled, scheduled, low, first].map((reference) => regent.jobStatus(reference)));
+  const statuses = await Promise.all([completed, dead, canceled, scheduled, low, first].map((reference) => regent.job(reference).status()));
   console.log('states', ...statuses.map((status) => status.state));
-  for (const reference of [low, high]) console.log('priority', (await regent.jobStatus(reference)).partition.split('-')[1]);
+  for (const reference of [low, high]) {
+    console.log('priority', check(await api.getJob({ client: regent.client, path: { reference } }))?.partition.split('-')[1]);
+  }
   const { attempts, lastError } = await early.job(dead).retry();
   console.log(`failed ${attempts}`, lastError?.includes('out of stock') ? 'times' : lastError);
   console.log('canceled', (await urgent.job(canceled).cancel()).state);

@@ -101,7 +101,7 @@ func TestCaptureInterruptsAJobWithAHookOnlyByForce(t *testing.T) {
 		var log bookings
 		task := regent.NewTask("seat", log.options("free"), func(ctx context.Context, m regent.Message[int]) error {
 			_, err := regent.Step(ctx, "a", func(ctx context.Context) (any, error) {
-				must(c.CancelJob(t.Context(), m.Reference(), "", map[int][]regent.CancelOption{2: {regent.Force()}}[i]...))
+				must(must(c.Job(m.Reference())).Cancel(t.Context(), map[int][]regent.CancelOption{2: {regent.Force()}}[i]...))
 				log = append(log, fmt.Sprint(context.Cause(ctx)))
 				return nil, ctx.Err()
 			})
@@ -131,7 +131,7 @@ func TestCaptureLogsNoFailureForACanceledJob(t *testing.T) {
 	for _, o := range []regent.TaskOptions[int]{withSteps, log.options("free")} {
 		c, jobs := regenttest.Capture(t)
 		task := regent.NewTask("seat", o, func(ctx context.Context, m regent.Message[int]) error {
-			must(c.CancelJob(t.Context(), m.Reference(), ""))
+			must(must(c.Job(m.Reference())).Cancel(t.Context()))
 			return log.step(ctx, "never")
 		})
 		job, output := must(task.Enqueue(t.Context(), c, 0)), &loggingTest{TB: t}

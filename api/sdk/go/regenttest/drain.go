@@ -85,12 +85,15 @@ func (drainedTask) Drained(observe.Marker) {}
 
 // endBackoff waits for the ack of a job's failure, and ends the back-off that the queue of a task imposes.
 func endBackoff(ctx context.Context, c *regent.Client, task regent.AnyTask, m *rest.PoppedMessage) {
-	reference := regent.JobReference(task.Name(), m.Partition, m.TransactionID)
+	job, err := c.Job(regent.JobReference(task.Name(), m.Partition, m.TransactionID))
+	if err != nil {
+		return
+	}
 	for {
 		time.Sleep(pollInterval)
-		job, err := c.RetryJob(ctx, reference, task.Group())
+		status, err := job.InGroup(task.Group()).Retry(ctx)
 		// The ack can arrive between the retry and the status that it returns.
-		if err != nil || job.State != rest.JobRunning && job.RunAt == nil {
+		if err != nil || status.State != rest.JobRunning && status.RunAt.IsZero() {
 			return
 		}
 	}

@@ -120,7 +120,7 @@ func (p program) redrive() {
 	for range 2 {
 		say(outcome(queue.Group("g").DeadLetter(p, "a", 0, "blocked")))
 	}
-	for _, options := range []regent.RedriveOptions{{OnlyGroup: true, AllGroups: true}, {Partition: "a", AllGroups: true}, {Group: "g"}} {
+	for _, options := range []regent.RedriveOptions{{Partition: "\x00"}, {Partition: "a", AllGroups: true}, {Group: "g"}} {
 		total, err := queue.Redrive(p, options)
 		say(outcome(err), total.Moved)
 	}

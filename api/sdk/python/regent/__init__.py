@@ -13,17 +13,18 @@ from typing import Any, Literal, Self, Unpack, overload
 from . import _stored_names, _transaction
 from ._core import _http, _exchange
 from ._transport import _clients
-from ._operations import _jobs, _output, _shared_push
+from ._operations import _output, _shared_push
 from ._worker._abandon import HandlersAbandoned
 from ._async_client import AsyncRegent
 from ._batcher import Batcher
 from ._operations._bytes import encode_bytes, key_bytes, value_bytes
 from ._core._http import check
+from ._core._reference import require_reference
 from ._worker._calls import Calls
 from ._embedding._console import console_asgi, console_wsgi
 from ._worker._current_job import CurrentJob, current_job
 from ._embedding._embed import URL, ChildTransport, ClientOptions
-from ._operations._jobs import job_reference
+from ._operations._jobs import JobStatus, job_reference
 from ._operations._kv import KV, AsyncKV, Entry, WriteResult
 from ._core._middleware import Delivery, HandlerMiddleware, Middleware, Outgoing, PushMiddleware
 from ._worker._options import ConsumeOptions, Options, WorkOptions
@@ -38,7 +39,7 @@ from ._supervisor._supervisor import StopForced
 from ._tasks._task import BaseTask, PreparedJob, define
 from ._tasks._decorators import ArgumentTaskDecorator, TaskDecorator
 from ._worker._task_failure import Cancellation, Failure
-from ._tasks._job import AsyncJobHandle, JobFailed, JobHandle, JobStatus, NoOutput
+from ._tasks._job import AsyncJobHandle, JobFailed, JobHandle, NoOutput
 from ._core._journal_errors import ChildFailed, ChildTimeout, SignalTimeout, StepFailed, Suspended
 from ._operations._journal import JournalEntry
 from ._tasks._children import AsyncChild, AsyncChildren, Child, ChildOutcome, Children
@@ -60,10 +61,10 @@ from ._core._types import DeadLetter, ErrorHook, Handler, Item, LeaseLost, Messa
 from ._sql._within import AsyncDatabaseTransaction, DatabaseTransaction, within, within_async
 from ._worker._worker import canceled, job_canceled
 from .rest.models.configure_options import ConfigureOptions
-from .rest.models.job import Job
 from .rest.models.popped_message import PoppedMessage
 from .rest.models.push_result import PushResult
 from .rest.models.transaction_result import TransactionResult
+from .rest.types import Unset
 
 __all__ = [
     "AsyncRegent", "Batcher", "DeadLetter", "Item", "LeaseLost", "Message", "PoppedMessage", "Pushed", "Regent",
@@ -73,7 +74,7 @@ __all__ = [
     "Queue", "AsyncQueue", "Group", "AsyncGroup", "ConfigureOptions", "Delivery", "Outgoing", "HandlerTimeout",
     "Postpone", "RetryAfter", "DatabaseTransaction", "AsyncDatabaseTransaction", "Scheduled", "HandlersAbandoned",
     "Worker", "AsyncWorker", "StopForced", "encode_bytes", "key_bytes", "value_bytes", "JobCanceled", "job_canceled",
-    "Job", "Priority", "job_reference", "within", "within_async",
+    "Priority", "job_reference", "within", "within_async",
     "Task", "AsyncTask", "JobHandle", "AsyncJobHandle", "JobStatus", "JobFailed", "console_asgi", "console_wsgi",
     "Failure", "NoOutput", "ArgumentTask", "AsyncArgumentTask", "PreparedJob", "CurrentJob", "current_job",
     "Cancellation", "Jobs", "AsyncJobs", "ListedJob", "AsyncListedJob", "JobCounts", "JobChanges", "JobPage",
@@ -279,13 +280,13 @@ class Regent:
         """
         return define((Task, ArgumentTask), self, self._tasks, name, arguments, options)
 
-    def job(self, reference: str, *, group: str | None = None) -> JobHandle[Any]:
+    def job(self, reference: str | Unset, *, group: str | None = None) -> JobHandle[Any]:
         """Do the same as Task.job for a job of any task, including those of other programs, whose outputs stay JSON.
 
         It also takes the reference of a push or timer. With group, the handle's status, cancel and retry apply to that
         consumer group. Queue mode is "__QUEUE_MODE__".
         """
-        return self._scope().handle(reference, group)
+        return self._scope().handle(require_reference(reference), group)
 
     def jobs(self, **filter: Unpack[JobFilter]) -> Jobs[Any, Any]:
         """Do the same as Task.jobs for all tasks, including those of other programs. A change needs a filter.
@@ -372,6 +373,3 @@ class Regent:
         return _exchange.run(self, _transaction.commit(self, transaction))
 
     set_output = _exchange.blocking(_output.set_output)
-    job_status = _exchange.blocking(_jobs.status)
-    cancel_job = _exchange.blocking(_jobs.cancel)
-    retry_job = _exchange.blocking(_jobs.retry)

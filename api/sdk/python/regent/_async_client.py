@@ -8,9 +8,10 @@ from typing import Any, Literal, Self, Unpack, overload
 from . import _transaction
 from ._core import _exchange, _http
 from ._core._middleware import HandlerMiddleware, Middleware, PushMiddleware
+from ._core._reference import require_reference
 from ._core._types import ErrorHook, Handler, Item, Message
 from ._embedding._embed import URL, ChildTransport, ClientOptions
-from ._operations import _jobs, _output, _shared_push
+from ._operations import _output, _shared_push
 from ._operations._emitted import flush_emitted_async
 from ._operations._kv import AsyncKV
 from ._operations._periodic import AsyncSchedules
@@ -40,6 +41,7 @@ from ._worker._options import ConsumeOptions, Options, WorkOptions
 from ._worker._worker import Worker, canceled, job_canceled
 from .rest.models.push_result import PushResult
 from .rest.models.transaction_result import TransactionResult
+from .rest.types import Unset
 
 
 class AsyncRegent:
@@ -210,8 +212,9 @@ class AsyncRegent:
         """Do the same as Regent.task. The function runs on the event loop if it is async, and otherwise in a thread."""
         return define((AsyncTask, AsyncArgumentTask), self, self._tasks, name, arguments, options)
 
-    def job(self, reference: str, *, group: str | None = None) -> AsyncJobHandle[Any]:
+    def job(self, reference: str | Unset, *, group: str | None = None) -> AsyncJobHandle[Any]:
         """Do the same as Regent.job."""
+        reference = require_reference(reference)
         return AsyncJobHandle(Scope(self, self._tasks).owner(reference, group), reference)
 
     def jobs(self, **filter: Unpack[JobFilter]) -> AsyncJobs[Any, Any]:
@@ -293,6 +296,3 @@ class AsyncRegent:
         return await _exchange.run_async(self, _transaction.commit(self, transaction))
 
     set_output = _exchange.awaitable(_output.set_output)
-    job_status = _exchange.awaitable(_jobs.status)
-    cancel_job = _exchange.awaitable(_jobs.cancel)
-    retry_job = _exchange.awaitable(_jobs.retry)

@@ -100,7 +100,7 @@ async def redrive(client: Any, _: Config) -> None:
     queue = client.queue("q")
     for _attempt in range(2):
         say(await outcome(queue.group("g").dead_letter, "a", 0, "blocked"))
-    for options in {"only_group": True, "all_groups": True}, {"partition": "a", "all_groups": True}, {"group": "g"}:
+    for options in {"partition": "\0"}, {"partition": "a", "all_groups": True}, {"group": "g"}:
         try:
             say("ok", (await done(queue.redrive(**options))).moved)
         except RegentError as error:

@@ -102,7 +102,7 @@ class Capture(unittest.TestCase):
             if text == "postponed":
                 raise Postpone(3600)
             if text == "stops":
-                self.regent.cancel_job(current_job().reference)
+                self.regent.job(current_job().reference).cancel()
             seen.append(text * (1 + self.regent.canceled()))
             return text
 

@@ -3,6 +3,7 @@
 import os
 import unittest
 
+from job_details import details
 from regent import AsyncRegent, Item, Regent, RegentError, Transaction, job_reference
 from regent._core._reference import build_reference
 
@@ -18,13 +19,13 @@ class Jobs(unittest.IsolatedAsyncioTestCase):
         self.assertRaisesRegex(RegentError, "unordered queue", regent.push, "tasks", Item(1, priority="high"))
         regent.queue("tasks").configure(ordered=False)
         [pushed] = regent.push("tasks", Item(1, id="é", priority="high"))
-        self.assertRegex(regent.job_status(job_reference("tasks", None, "é")).partition, "^Default-high-")
-        self.assertEqual(regent.retry_job(pushed.reference).state, "pending")
-        self.assertEqual(regent.cancel_job(pushed.reference, group="__QUEUE_MODE__").state, "canceled")
+        self.assertRegex(details(regent, job_reference("tasks", None, "é")).partition, "^Default-high-")
+        self.assertEqual(regent.job(pushed.reference).retry().state, "pending")
+        self.assertEqual(regent.job(pushed.reference, group="__QUEUE_MODE__").cancel().state, "canceled")
 
         regent.timers("tasks").schedule("a", 1, delay=3600, priority="low")
         [timer] = regent.commit(Transaction().schedule("tasks", "b", 1, delay=3600, priority="low"))
-        self.assertEqual(regent.job_status(timer.reference).state, "scheduled")
+        self.assertEqual(regent.job(timer.reference).status().state, "scheduled")
         schedule = regent.schedules("tasks").set("s", "@yearly", 1, priority="low")
         for stored in regent.timers("tasks").get("a"), regent.timers("tasks").get("b"), schedule:
             assert stored
@@ -46,6 +47,6 @@ class Jobs(unittest.IsolatedAsyncioTestCase):
     async def test_asyncio(self) -> None:
         async with AsyncRegent(URL) as regent:
             [pushed] = await regent.push("async-jobs", Item(1))
-            calls = regent.retry_job, regent.cancel_job, regent.job_status
-            states = [(await call(pushed.reference)).state for call in calls]
+            job = regent.job(pushed.reference)
+            states = [(await job.retry()).state, (await job.cancel()).state, (await job.status()).state]
             self.assertEqual(states, ["pending", "canceled", "canceled"])

@@ -12,6 +12,7 @@ import psycopg
 from patience import PATIENCE, eventually
 from test_tasks import URL, Case, Email, ignore
 
+from job_details import details
 from regent import ArgumentTask, AsyncRegent, Failure, Item, JobFailed, JobHandle, Message, Regent, Task, current_job
 from regent.testing import capture, drain, pushed
 
@@ -285,7 +286,7 @@ class Arguments(Case):
             options: Any = {"order_by": key, "retry_limit": 0, "on_failure": failures.put}
             client = self.enterContext(Regent(URL))
             job = client.task(f"{self.name} {i}", arguments=True, **options)(run).enqueue(7)
-            self.assertEqual(self.regent.job_status(job.reference).partition, expected)
+            self.assertEqual(details(self.regent, job.reference).partition, expected)
         with self.assertLogs("regent"), self.working(client):
             failure = failures.get(timeout=PATIENCE)
         self.assertEqual((failure.payload, failure.error), ({"user": 7}, f"OSError: {failure.reference}"))

@@ -29,6 +29,7 @@ from sentry_sdk.integrations.logging import LoggingIntegration
 from sentry_sdk.transport import Transport
 from test_tasks import URL, Case, Email, ignore
 
+from job_details import details
 from regent import Failure, Item, JobFailed, Message, NoOutput, Postpone, Regent, RetryAfter, canceled
 from regent.testing import drain
 
@@ -95,7 +96,7 @@ class StackTraces(Case):
         with self.assertLogs("regent"), self.working():
             for name, job in jobs.items():
                 self.assertRaises(JobFailed, job.wait, PATIENCE)
-                letter = self.regent.job_status(job.reference).dead_letter_id
+                letter = details(self.regent, job.reference).dead_letter_id
                 row: Any = self.database.execute("SELECT queen.get_dead_letter_stack_v1(%s)", [letter]).fetchone()
                 self.assertRegex(row[0], rf"^Traceback .*\n.*, in {name}\n +raise OSError\nOSError")
 
@@ -106,7 +107,7 @@ class StackTraces(Case):
         job = self.regent.task(self.name, retry_limit=0, timeout=0.01)(slow).enqueue(7)
         with self.assertLogs("regent"), self.working():
             self.assertRaises(JobFailed, job.wait, PATIENCE)
-        letter = self.regent.job_status(job.reference).dead_letter_id
+        letter = details(self.regent, job.reference).dead_letter_id
         row: Any = self.database.execute("SELECT queen.get_dead_letter_stack_v1(%s)", [letter]).fetchone()
         self.assertRegex(row[0], r"^Traceback .*\n.*, in slow\n")
         self.assertRegex(row[0], r"exception:\n\nregent.HandlerTimeout: .*\n$")
@@ -210,7 +211,7 @@ class LastFailures(Case):
             failure = failures.get(timeout=PATIENCE)
             self.assertEqual((failure.payload, failure.data), (None, 7))
         job = send.enqueue(Email("crash"))
-        partition = [self.regent.job_status(job.reference).partition_id]
+        partition = [details(self.regent, job.reference).partition_id]
         for _ in range(4):  # no worker of this client sees the leases expire
             self.database.execute("SELECT queen.pop_v1(%s)", [self.name])
             for table, column in ("log_consumers", "next_due"), ("log_open_messages", "due_at"):

@@ -19,6 +19,7 @@ import psycopg
 from patience import PATIENCE, eventually
 from test_tasks import URL, Case, ignore
 
+from job_details import details
 from regent import (
     AsyncRegent,
     Item,
@@ -251,7 +252,7 @@ class Jobs(Case):
         task.enqueue(2, delay=3600)
         with self.database.transaction():
             [pushed] = self.regent.within(self.database).push(self.name, Item(2))
-        self.assertEqual((pushed.status, self.regent.job_status(pushed.reference).state), ("duplicate", "scheduled"))
+        self.assertEqual((pushed.status, self.regent.job(pushed.reference).status().state), ("duplicate", "scheduled"))
 
     def test_only_the_calls_of_a_task_keep_their_options(self) -> None:
         self.regent.task(self.name, order_by=str)(ignore).enqueue(1)
@@ -311,7 +312,7 @@ class Many(Case):
         texts = [*"abcd", "x" * 200, *"ef"]
         jobs = task.enqueue_many(iter(texts))
         self.assertEqual((sizes, [m.value for m in pushed(self.regent, self.name)]), ([3, 1, 1, 2], texts))
-        self.assertEqual([self.regent.job_status(job.reference).offset for job in jobs], list(range(7)))
+        self.assertEqual([details(self.regent, job.reference).offset for job in jobs], list(range(7)))
         self.assertEqual((task.enqueue_many([]), len(sizes)), ([], 4))
 
         refused, untyped = task.prepare("a", unique_key="\n"), task.using(headers={"a": "b"})
@@ -369,7 +370,7 @@ class Many(Case):
         print(f"{len(jobs)} jobs: {kept / 1e6:.0f} MB of handles, and {(peak - kept) / 1e6:.1f} MB more at the peak")
         self.assertLess(peak - kept, 20e6)
         self.assertLess(kept, 400 * len(jobs), "the handles must not keep the payloads")
-        self.assertEqual(self.regent.job_status(jobs[-1].reference).state, "pending")
+        self.assertEqual(self.regent.job(jobs[-1].reference).status().state, "pending")
         self.assertEqual(len({job.reference for job in jobs}), 200_000)
         self.database.execute("SELECT queen.delete_queue_v1(%s)", [self.name])
 

@@ -474,7 +474,7 @@ class Jobs(Case):
         self.database.execute("SELECT queen.ensure_job_queue_v1(%s)", [self.name])
         [result] = self.regent.push(self.name, Item(1))
         worker.run(stop=stop)
-        self.assertEqual(self.regent.job_status(result.reference).output, "done")
+        self.assertEqual(self.regent.job(result.reference).status().output, "done")
 
     def test_a_task_that_acknowledges_in_its_transaction(self) -> None:
         @self.regent.task(self.name)

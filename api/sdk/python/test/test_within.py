@@ -24,6 +24,7 @@ from libraries import DSN, LIBRARIES, Connection, connect, engine, enter, wait
 from sqlalchemy import orm
 from sqlalchemy.ext import asyncio as aio
 
+from job_details import details
 from regent import AsyncRegent, Item, Message, Outgoing, Regent, Transaction, check
 from regent.rest.api.messages import pop_queue
 
@@ -129,9 +130,10 @@ class Libraries(unittest.TestCase):
             [pushed] = wait(tx.push(queue, Item(1, id=TEXT, priority="high")))
             timer = wait(tx.schedule(queue, "k", 2, at=at, id="id"))
             self.assertEqual(wait(tx.job_status(timer.reference)).run_at, at)
-            self.assertRegex(wait(tx.cancel_job(pushed.reference)).partition, "^Default-high-")
+            self.assertEqual(wait(tx.cancel_job(pushed.reference)).state, "canceled")
+        self.assertRegex(details(regent, pushed.reference).partition, "^Default-high-")
         self.assertEqual([timer.reference], query("SELECT queen.reference_v1(%s, NULL, 'id', NULL, %s)", queue, at))
-        self.assertEqual([regent.job_status(r.reference).state for r in (pushed, timer)], ["canceled", "scheduled"])
+        self.assertEqual([regent.job(r.reference).status().state for r in (pushed, timer)], ["canceled", "scheduled"])
 
     @for_each_library
     def test_schedule_and_cancel(self, c: Connection, queue: str) -> None:
@@ -320,7 +322,7 @@ class Handles(unittest.TestCase):
         with psycopg.connect(DSN) as connection:
             [pushed] = regent.within(connection).push(queue, Item(1))
         self.assertEqual(available(self.id()), [1])
-        self.assertEqual(regent.job_status(pushed.reference).queue, self.id())
+        self.assertEqual(details(regent, pushed.reference).queue, self.id())
 
     def test_push_middleware_runs_without_a_server(self) -> None:
         seen: list[object] = []

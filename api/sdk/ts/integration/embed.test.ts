@@ -87,7 +87,7 @@ await describe('embedding', { concurrency: 4 }, () => {
     assert.throws(() => process.kill(pid, 0), { code: 'ESRCH' });
 
     const later = Regent.embed(dsn, { program });
-    assert.equal((await later.jobStatus(jobs[1].reference)).output, 2);
+    assert.equal((await later.job(jobs[1].reference).status()).output, 2);
     await later.close();
   });
 

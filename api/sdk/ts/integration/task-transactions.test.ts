@@ -27,7 +27,7 @@ await describe('tasks in transactions', () => {
         jobs.push(await task.enqueue(2, { within: handle, delayMs: 3_600_000 }), await task.enqueue(3, { within: handle }));
       });
       assert.deepEqual(await settings(pool, task.name), [false, 2, 5000, 3]);
-      assert.deepEqual(await Promise.all(jobs.map(async (job) => (await client().jobStatus(job.reference)).state)), ['scheduled', 'pending']);
+      assert.deepEqual(await Promise.all(jobs.map(async (job) => (await client().job(job.reference).status()).state)), ['scheduled', 'pending']);
       assert.deepEqual((await pushed(client(), task.name)).map((m) => [m.value, m.headers]), [[3, { via: 'middleware', 'regent-priority': 'high' }]]);
       await library.close();
     });

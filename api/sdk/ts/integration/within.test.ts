@@ -53,13 +53,14 @@ for (const [name, connect] of Object.entries(libraries)) {
         const timer = await tx.schedule(queue, 'k', 2, { at: '2030-01-01T00:00:00.000999Z', id: 'id' });
         assert.deepEqual(await column(`SELECT queen.reference_v1($1, NULL, 'id', NULL, '2030-01-01Z')`, queue), [timer.reference]);
         assert.deepEqual(await tx.jobStatus(timer.reference), {
-          reference: timer.reference, state: 'scheduled', queue, partition: 'Default', transactionId: 'id', partitionId: null, offset: null,
-          consumerGroup: null, attempts: 0, lastError: null, worker: null, runAt: '2030-01-01T00:00:00.000Z', limited: false, deadLetterId: null,
+          reference: timer.reference, state: 'scheduled', attempts: 0, lastError: undefined, runAt: new Date('2030-01-01T00:00:00.000Z'),
+          worker: undefined, output: undefined, startedAt: undefined, finishedAt: undefined,
         });
-        assert.match((await tx.cancelJob(pushed.reference)).partition, /^Default-high-/);
+        assert.equal((await tx.cancelJob(pushed.reference)).state, 'canceled');
         references.push(pushed.reference, timer.reference);
       });
-      assert.deepEqual(await Promise.all(references.map(async (r) => (await regent.jobStatus(r)).state)), ['canceled', 'scheduled']);
+      assert.deepEqual(await Promise.all(references.map(async (r) => (await regent.job(r).status()).state)), ['canceled', 'scheduled']);
+      assert.match(String(await column('SELECT partition FROM queen.get_job_v2($1)', references[0])), /^Default-high-/);
     });
 
     void test('a commit stores the messages unchanged', async () => {

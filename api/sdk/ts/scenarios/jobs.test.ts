@@ -12,14 +12,15 @@ await test('references are those of SQL', () => {
 await test('jobs', async () => {
   await assert.rejects(regent.push('jobs', { value: 1, priority: 'high' }), /unordered queue/);
   await regent.queue('jobs').configure({ ordered: false });
-  await assert.rejects(regent.jobStatus(undefined), /reference must be/);
+  assert.throws(() => regent.job(undefined), /reference must be/);
   const [pushed] = await regent.push('jobs', { value: 1, id: 'é', priority: 'high' });
-  assert.match((await regent.jobStatus(jobReference('jobs', undefined, 'é'))).partition, /^Default-high-/);
-  assert.equal((await regent.retryJob(pushed.reference)).state, 'pending');
-  assert.equal((await regent.cancelJob(pushed.reference, { group: '__QUEUE_MODE__' })).state, 'canceled');
+  const found = check(await api.getJob({ client: regent.client, path: { reference: jobReference('jobs', undefined, 'é') } }));
+  assert.match(found!.partition, /^Default-high-/);
+  assert.equal((await regent.job(pushed.reference).retry()).state, 'pending');
+  assert.equal((await regent.job(pushed.reference, { group: '__QUEUE_MODE__' }).cancel()).state, 'canceled');
 
   const [timer] = await regent.commit(new Transaction().schedule('jobs', 'k', 1, { delayMs: 3_600_000, priority: 'low' }));
-  assert.equal((await regent.jobStatus(timer.reference)).state, 'scheduled');
+  assert.equal((await regent.job(timer.reference).status()).state, 'scheduled');
   const schedule = await regent.schedules('jobs').set('s', '@yearly', 1, { priority: 'low' });
   for (const stored of [await regent.timers('jobs').get('k'), schedule]) assert.deepEqual(stored?.headers, { 'regent-priority': 'low' });
 

@@ -85,7 +85,7 @@ export const programs: Record<string, Program> = {
   async redrive(regent) {
     const queue = regent.queue('q');
     for (let i = 0; i < 2; i++) say(await outcome(queue.group('g').deadLetter('a', 0, 'blocked')));
-    for (const options of [{ onlyGroup: true, allGroups: true }, { partition: 'a', allGroups: true }, { group: 'g' }]) {
+    for (const options of [{ partition: '\0' }, { partition: 'a', allGroups: true }, { group: 'g' }]) {
       let moved = 0;
       say(await outcome(queue.redrive(options).then((total) => (moved = total.moved))), moved);
     }

@@ -9,8 +9,8 @@ import type { Item, Message } from './core/types.js';
 import { consoleListener, consoleRoute } from './embedding/console.js';
 import { ChildTransport, type Dsn, type StartOptions } from './embedding/embed.js';
 import { createConfig, type Client } from './gen/client/index.js';
-import type { Job, PushResult, TransactionResult } from './gen/types.gen.js';
-import { callJob, cancelAction, type CancelOptions, type JobOptions } from './operations/jobs.js';
+import type { PushResult, TransactionResult } from './gen/types.gen.js';
+import { requireReference, type JobOptions } from './operations/jobs.js';
 import { KV } from './operations/kv.js';
 import { outputRequest, sendOutput, type OutputOptions } from './operations/output.js';
 import { Schedules } from './operations/periodic.js';
@@ -125,9 +125,9 @@ export class Regent {
    * Is Task.job for a job of any task, including those of other programs. It also takes the reference of a push or timer. With
    * group, the job's status, cancel and retry apply to that consumer group.
    */
-  job(reference: string, options: JobOptions = {}): TaskJob<unknown> {
+  job(reference: string | undefined, options: JobOptions = {}): TaskJob<unknown> {
     requireKnown('job', options, ['group']);
-    return jobOf(this.scope(), reference, options.group);
+    return jobOf(this.scope(), requireReference(reference), options.group);
   }
 
   /** Is Task.jobs for all tasks, including those of other programs, whose jobs have their payloads as JSON. A change needs a filter. */
@@ -186,21 +186,6 @@ export class Regent {
    */
   async setOutput(message: Message<unknown>, value: unknown, options: OutputOptions = {}): Promise<void> {
     return sendOutput(this.caller, outputRequest(message, value, options));
-  }
-
-  /** Is job(reference).status(), which is preferred, with the server's response as its result. */
-  async jobStatus(reference: string | undefined, options: JobOptions = {}): Promise<Job> {
-    return callJob(this.caller, 'status', reference, options);
-  }
-
-  /** Is job(reference).cancel(), which is preferred, with the server's response as its result. */
-  async cancelJob(reference: string | undefined, options: JobOptions & CancelOptions = {}): Promise<Job> {
-    return callJob(this.caller, cancelAction(options), reference, options);
-  }
-
-  /** Is job(reference).retry(), which is preferred, with the server's response as its result. */
-  async retryJob(reference: string | undefined, options: JobOptions = {}): Promise<Job> {
-    return callJob(this.caller, 'retry', reference, options);
   }
 
   /** Returns a worker for several queues. Register handlers and schedules with it, and then call its run. */

@@ -19,7 +19,7 @@ export type { EnqueueOptions } from './tasks/job-store.js';
 export type { TaskScheduleOptions } from './tasks/schedule.js';
 export { EnqueueFailed, type EnqueueManyOptions, type PreparedJob, type PrepareOptions } from './tasks/enqueue-many.js';
 export { check, DeadLetter, LeaseLost, RegentError, RolledBack } from './core/errors.js';
-export { jobReference, type CancelOptions, type JobOptions, type WithReference } from './operations/jobs.js';
+export { jobReference, type CancelOptions, type JobOptions, type JobStatus, type WithReference } from './operations/jobs.js';
 export type { Delivery, HandlerMiddleware, Outgoing, PushMiddleware } from './core/middleware.js';
 export { HandlerTimeout, JobCanceled, Postpone, RetryAfter, type HoldOptions } from './core/outcome.js';
 export type { OutputOptions } from './operations/output.js';
@@ -39,7 +39,7 @@ export { ChildFailed, ChildTimeout, SignalTimeout, StepFailed, Suspended } from 
 export type { TransactionOf, TransactionSource } from './sql/transactions.js';
 export type { JobHandler, TaskHandler } from './tasks/calls.js';
 export type { Failure } from './worker/task-failure.js';
-export { JobFailed, NoOutput, WaitTimeout, type ChildOutcome, type EmittedOptions, type JobStatus, type TaskJob, type WaitOptions, type WatchedStatus } from './tasks/job.js';
+export { JobFailed, NoOutput, WaitTimeout, type ChildOutcome, type EmittedOptions, type TaskJob, type WaitOptions, type WatchedStatus } from './tasks/job.js';
 export type { ListedState, ListedTaskJob } from './tasks/listed-job.js';
 export type { FindOptions, JobChanges, JobFilter, JobStateCounts, PageOptions, TaskJobPage, TaskJobs } from './tasks/query.js';
 export type { TaskMessage } from './tasks/message.js';

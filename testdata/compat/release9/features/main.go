@@ -107,7 +107,7 @@ func timeOut(ctx context.Context, client *regent.Client, queue string) {
 func redrive(ctx context.Context, client *regent.Client, name string) {
 	queue := regent.NewQueue(client, name)
 	check(queue.Group("app").DeadLetter(ctx, "Default", 0, "set aside"))
-	fmt.Println("redriven", must(queue.Redrive(ctx, regent.RedriveOptions{Error: "set aside", OnlyGroup: true})).Moved)
+	fmt.Println("redriven", must(queue.Redrive(ctx, regent.RedriveOptions{Error: "set aside"})).Moved)
 	must(regent.Push(ctx, client, name, regent.Item[string]{Value: "next"}))
 	running, stop := context.WithCancel(ctx)
 	defer stop()

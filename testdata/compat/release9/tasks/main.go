@@ -105,11 +105,11 @@ func finish(r []string) {
 	first, second, replaced, newest, due := r[6], r[7], r[8], r[9], r[10]
 	line := []any{"states"}
 	for _, reference := range []string{completed, dead, canceled, scheduled, low, first} {
-		line = append(line, must(client.JobStatus(ctx, reference, "")).State)
+		line = append(line, must(must(client.Job(reference)).Status(ctx)).State)
 	}
 	fmt.Println(line...)
 	for _, reference := range []string{low, high} {
-		fmt.Println("priority", strings.Split(must(client.JobStatus(ctx, reference, "")).Partition, "-")[1])
+		fmt.Println("priority", strings.Split(must(client.GetJobWithResponse(ctx, reference, nil)).JSON200.Partition, "-")[1])
 	}
 	if status := must(must(early.Job(client, dead)).Retry(ctx)); strings.Contains(status.LastError, "out of stock") {
 		fmt.Println("failed", status.Attempts, "times")

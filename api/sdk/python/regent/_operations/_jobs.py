@@ -1,13 +1,68 @@
 """The status, cancellation and retry of single jobs."""
 
 import base64
-from typing import Any
+from collections.abc import Callable
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Any, Generic, Literal, TypeVar
 
 from .._core._encoding import to_text
-from .._core._exchange import Caller, Exchange, Request, members, segment
+from .._core._exchange import Exchange, Request, members, segment
 from .._core._reference import build_reference, require_reference
 from ..rest.models.job import Job
 from ..rest.types import Unset
+
+R = TypeVar("R", covariant=True)
+
+State = Literal[
+    "scheduled",
+    "pending",
+    "running",
+    "retrying",
+    "postponed",
+    "canceling",
+    "canceled",
+    "completed",
+    "dead_letter",
+    "unknown",
+]
+
+
+@dataclass(frozen=True)
+class JobStatus(Generic[R]):
+    """What has become of a job."""
+
+    state: State
+    """retrying means that it has failed, and postponed that it waits for a time, a signal or children."""
+    attempts: int | None
+    last_error: str | None
+    output: R | None
+    run_at: datetime | None
+    """The time of its timer or of its next retry."""
+    worker: str | None
+    started_at: datetime | None = None
+    """When it was last delivered."""
+    finished_at: datetime | None = None
+    output_error: str | None = None
+    """Why the function's result could not be stored."""
+    progress: Any = None
+    """The JSON that the function has last given to set_progress."""
+    expired: bool = False
+    """The job is canceled because its expiry has passed."""
+    expires_at: datetime | None = None
+    output_pending: bool = False
+    """The function has completed the job in its own transaction, and its result has yet to be stored."""
+
+
+def status_of(job: Job, decode: Callable[[Any, Any], tuple[Any, Any]] | None = None) -> JobStatus[Any]:
+    """Convert a response. decode converts its output and its progress, which otherwise stay JSON."""
+    output, progress = (None if isinstance(value, Unset) else value for value in (job.output, job.progress))
+    if decode:
+        output, progress = decode(output, progress)
+    state: State = "postponed" if job.postponed else job.state.value
+    ending = (job.started_at or None, job.finished_at or None, job.output_error or None)
+    later = (progress, bool(job.expired), job.expires_at or None, bool(job.output_pending))
+    return JobStatus(state, job.attempts, job.last_error, output, job.run_at, job.worker, *ending, *later)
 
 
 def job_reference(queue: str, partition: str | None, id: str) -> str:
@@ -35,13 +90,11 @@ def queue_of(reference: str) -> str | None:
     return parts[0] if len(parts) >= 4 else None
 
 
-def status(self: Caller, reference: str | Unset, *, group: str | None = None) -> Exchange[Job]:
-    """Do the same as job(reference).status(), which is preferred, and return the server's response."""
+def status(reference: str, *, group: str | None = None) -> Exchange[Job]:
     return _call("GET", reference, "", group)
 
 
-def cancel(self: Caller, reference: str | Unset, *, group: str | None = None, force: bool = False) -> Exchange[Job]:
-    """Do the same as job(reference).cancel(), which is preferred, and return the server's response."""
+def cancel(reference: str, *, group: str | None = None, force: bool = False) -> Exchange[Job]:
     return _call("POST", reference, "/cancel", group, force=check_force(force) or None)
 
 
@@ -51,12 +104,11 @@ def check_force(force: bool) -> bool:
     return force
 
 
-def retry(self: Caller, reference: str | Unset, *, group: str | None = None) -> Exchange[Job]:
-    """Do the same as job(reference).retry(), which is preferred, and return the server's response."""
+def retry(reference: str, *, group: str | None = None) -> Exchange[Job]:
     return _call("POST", reference, "/retry", group)
 
 
-def _call(method: str, reference: str | Unset, action: str, group: str | None, **params: object) -> Exchange[Job]:
+def _call(method: str, reference: str, action: str, group: str | None, **params: object) -> Exchange[Job]:
     path = f"/api/v1/jobs/{segment(require_reference(reference))}{action}"
     params = members(consumerGroup=group or None, **params)
     response: Any = yield Request(path, params=params, repeatable=True, method=method)

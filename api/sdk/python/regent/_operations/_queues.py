@@ -132,17 +132,15 @@ def _redrive(
     partition: str | None = None,
     id: str | None = None,
     error: str | None = None,
-    only_group: bool = False,
     all_groups: bool = False,
 ) -> Exchange[RedriveResponse]:
     """Push again the selected dead letters that exist now, and return the totals.
 
     id is a transaction id, and error is text that the dead letter's error must contain. Each message is delivered only
-    to the group that failed, which only_group merely states. With all_groups, every group receives it, including those
-    that have already handled it.
+    to the group that failed. With all_groups, every group receives it, including those that have already handled it.
     """
     body = members(queue=self.name, consumerGroup=group, partition=partition, transactionId=id, error=error)
-    body |= members(onlyGroup=only_group or None, allGroups=all_groups or None)
+    body |= members(allGroups=all_groups or None)
     # The database's time is the upper bound, so that a message that fails again is not redriven again.
     body["to"] = (yield Request("/api/v1/dlq/summary", params={"queue": self.name}, repeatable=True))["at"]
     counts: Counter[str] = Counter()

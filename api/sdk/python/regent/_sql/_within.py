@@ -13,11 +13,10 @@ from .._core._middleware import Middleware, PushMiddleware
 from .._core._reference import require_reference
 from .._core._types import Item, Message, Priority
 from .._operations._emitted import flush_emitted, flush_emitted_async
-from .._operations._jobs import check_force
+from .._operations._jobs import JobStatus, check_force, status_of
 from .._operations._output import output_members, reserve_output
 from .._operations._timers import deliver_at
 from .._worker._own_ack import CAPTURED_LEASE, check_own_ack, note_own_ack
-from ..rest.models.job import Job
 from ..rest.types import Unset
 from . import _first_use, _statements
 from ._statements import Operation, Pushed, Scheduled, Statement
@@ -65,16 +64,17 @@ def _cancel(self: _Within, queue: str, key: str) -> Operation[bool]:
     return _statements.cancel(queue, key)
 
 
-def _job_status(self: _Within, reference: str | Unset, *, group: str | None = None) -> Operation[Job]:
-    """Do the same as Regent.job_status, and see the transaction's pushes. An encrypted output is returned as stored."""
-    return _statements.job("get_job_v2", require_reference(reference), group)
+def _job_status(self: _Within, reference: str | Unset, *, group: str | None = None) -> Operation[JobStatus[Any]]:
+    """Do the same as JobHandle.status, and see the transaction's pushes. An encrypted output is returned as stored."""
+    return status_of((yield from _statements.job("get_job_v2", require_reference(reference), group)))
 
 
 def _cancel_job(
     self: _Within, reference: str | Unset, *, group: str | None = None, force: bool = False
-) -> Operation[Job]:
-    """Do the same as Regent.cancel_job. The transaction must be READ COMMITTED."""
-    return _statements.job("cancel_job_v2", require_reference(reference), group, check_force(force))
+) -> Operation[JobStatus[Any]]:
+    """Do the same as JobHandle.cancel. The transaction must be READ COMMITTED."""
+    job = yield from _statements.job("cancel_job_v2", require_reference(reference), group, check_force(force))
+    return status_of(job)
 
 
 def _ack(message: Message) -> Operation[None]:

@@ -6,9 +6,7 @@ import math
 import operator
 import time
 from collections.abc import AsyncIterator, Callable, Iterator, Mapping
-from dataclasses import dataclass
-from datetime import datetime
-from typing import Any, Generic, Literal, Protocol, TypeVar, cast
+from typing import Any, Generic, Protocol, TypeVar, cast
 
 import httpx
 
@@ -19,6 +17,7 @@ from .._core._types import RegentError
 from .._django_support import _django_slots
 from .._operations import _jobs, _journal
 from .._operations._emitted import EmittedItem, item_of
+from .._operations._jobs import JobStatus, status_of
 from .._operations._journal import JournalEntry
 from .._sql import _first_use, _statements
 from .._worker._current_job import running_job
@@ -26,7 +25,6 @@ from .._worker._slots import Loan, current_loan
 from .._worker._worker import is_interrupted, raise_if_interrupted
 from ..rest.models.job import Job
 from ..rest.models.redrive_job_response import RedriveJobResponse
-from ..rest.types import Unset
 from ._blocking_wait import BlockingWait
 from ._children import ChildOutcome, outcome_of
 from ._enqueue import Enqueued, NewJob
@@ -37,49 +35,10 @@ from ._options import TaskSettings
 
 R = TypeVar("R", covariant=True)
 
-State = Literal[
-    "scheduled",
-    "pending",
-    "running",
-    "retrying",
-    "postponed",
-    "canceling",
-    "canceled",
-    "completed",
-    "dead_letter",
-    "unknown",
-]
-
 _INTERRUPTIBLE_WAIT = 1  # for a request whose caller must notice a timeout or a stop
 _CANCELING = (
     "regent: job was not enqueued: the job with its id has been canceled; give it another id or a time (task=%r)"
 )
-
-
-@dataclass(frozen=True)
-class JobStatus(Generic[R]):
-    """What has become of a job."""
-
-    state: State
-    """retrying means that it has failed, and postponed that it waits for a time, a signal or children."""
-    attempts: int | None
-    last_error: str | None
-    output: R | None
-    run_at: datetime | None
-    """The time of its timer or of its next retry."""
-    worker: str | None
-    started_at: datetime | None = None
-    """When it was last delivered."""
-    finished_at: datetime | None = None
-    output_error: str | None = None
-    """Why the function's result could not be stored."""
-    progress: Any = None
-    """The JSON that the function has last given to set_progress."""
-    expired: bool = False
-    """The job is canceled because its expiry has passed."""
-    expires_at: datetime | None = None
-    output_pending: bool = False
-    """The function has completed the job in its own transaction, and its result has yet to be stored."""
 
 
 class JobFailed(Exception):
@@ -146,18 +105,13 @@ class _Handle(Generic[R]):
         return f"<job {self.reference} of task {self._task.name!r}>"
 
     def _call(self, operation: Callable[..., Exchange[Job]], **options: bool) -> Exchange[JobStatus[R]]:
-        job = yield from operation(self._task.client, self.reference, group=self._task._settings.group, **options)
+        job = yield from operation(self.reference, group=self._task._settings.group, **options)
         return self._status_of(job)
 
     def _status_of(self, job: Job) -> JobStatus[R]:
         if job.state != "unknown":
             self._unseen_for = 0
-        output, progress = self._decode(*(None if isinstance(v, Unset) else v for v in (job.output, job.progress)))
-        ending = (job.started_at or None, job.finished_at or None, job.output_error or None)
-        later = (progress, bool(job.expired), job.expires_at or None, bool(job.output_pending))
-        rest = ending + later
-        state: State = "postponed" if job.postponed else job.state.value
-        return JobStatus(state, job.attempts, job.last_error, output, job.run_at, job.worker, *rest)
+        return status_of(job, self._decode)
 
     def _decode(self, output: Any, progress: Any) -> tuple[R | None, Any]:
         """Return the output as the function's return type, and the progress."""

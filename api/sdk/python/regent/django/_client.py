@@ -11,14 +11,14 @@ from django.db.transaction import TransactionManagementError
 from django.utils import timezone
 
 from .. import Regent
-from .._core._exchange import Exchange, drive, run
-from .._core._reference import require_reference
+from .._core._exchange import Exchange, drive
 from .._core._statement import sqlstate
 from .._core._types import Message, Priority, RegentError
 from .._django_support._django_database import Alias
 from .._embedding._embed import URL, ChildTransport
 from .._operations import _jobs, _journal
 from .._operations._emitted import EmittedItem
+from .._operations._jobs import JobStatus
 from .._operations._journal import JournalEntry
 from .._operations._output import output_members
 from .._sql import _statements
@@ -28,7 +28,7 @@ from .._tasks._decorators import E, WithPayload
 from .._tasks._enqueue import JobOptions, NewJob
 from .._tasks._filter import JobFilter
 from .._tasks._follower import Follower, Update
-from .._tasks._job import JobHandle, JobStatus, capture_of
+from .._tasks._job import JobHandle, capture_of
 from .._tasks._kinds import ArgumentTask, BlockingTask, Task
 from .._tasks._listed_job import ListedJob
 from .._tasks._options import TaskOptions
@@ -38,7 +38,6 @@ from .._tasks._task import define
 from ..rest.models.job import Job
 from ..rest.models.periodic_schedule import PeriodicSchedule
 from ..rest.models.redrive_job_response import RedriveJobResponse
-from ..rest.types import Unset
 from . import _queries
 from ._database import alias, direct_alias, execute, has_transaction, in_test_case, in_transaction
 
@@ -122,7 +121,7 @@ class _Job(JobHandle[R]):
         return (yield from super()._update(follower, longest))
 
     def _call(self, operation: Callable[..., Exchange[Job]], **options: bool) -> Exchange[JobStatus[R]]:
-        def in_database(_: object, reference: str, *, group: str, force: bool = False) -> Exchange[Job]:
+        def in_database(reference: str, *, group: str, force: bool = False) -> Exchange[Job]:
             yield from ()  # it makes no request
             return execute(_statements.job(_FUNCTIONS[operation], reference, group, _jobs.check_force(force)))
 
@@ -295,22 +294,6 @@ class _Client(Regent):
         if capture_of(self) or not in_test_case():
             return super().set_output(message, value, ttl=ttl)
         return _as_request(_statements.set_output(output_members(message, ttl), value))
-
-    def job_status(self, reference: str | Unset, *, group: str | None = None) -> Job:
-        return self._job(_jobs.status, reference, group)
-
-    def cancel_job(self, reference: str | Unset, *, group: str | None = None, force: bool = False) -> Job:
-        return self._job(_jobs.cancel, reference, group, force=_jobs.check_force(force))
-
-    def retry_job(self, reference: str | Unset, *, group: str | None = None) -> Job:
-        return self._job(_jobs.retry, reference, group)
-
-    def _job(
-        self, operation: Callable[..., Exchange[Job]], reference: str | Unset, group: str | None, **options: bool
-    ) -> Job:
-        if capture_of(self) or not in_test_case():
-            return run(self, operation(self, reference, group=group, **options))
-        return _as_request(_statements.job(_FUNCTIONS[operation], require_reference(reference), group, **options))
 
 
 def _as_request(operation: _statements.Operation[R]) -> R:

@@ -199,7 +199,7 @@ class _Drain:
         try:
             for reference in self._failed_jobs.copy():
                 # The failure may not have been acknowledged yet, or only between the retry and its status.
-                job = yield from _jobs.retry(self._client, reference, group=group)
+                job = yield from _jobs.retry(reference, group=group)
                 if job.state != "running" and job.run_at is None:
                     self._failed_jobs.remove(reference)
             backlog = yield from read_backlog(self._queue, group)

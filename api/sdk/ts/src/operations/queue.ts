@@ -16,9 +16,7 @@ export interface RedriveOptions {
   id?: string;
   /** Text that the dead letter's error must contain. */
   error?: string;
-  /** States the default, which is that each message is delivered only to the group that failed. */
-  onlyGroup?: boolean;
-  /** Delivers each message to every group, including those that have already handled it. */
+  /** Delivers each message to every group, including those that have already handled it, and not only to the one that failed. */
   allGroups?: boolean;
 }
 
@@ -55,11 +53,11 @@ export class Queue {
   }
 
   /** Pushes again the selected dead letters that exist now, and returns the totals. */
-  async redrive({ group, partition, id, error, onlyGroup, allGroups }: RedriveOptions = {}): Promise<RedriveResponse> {
+  async redrive({ group, partition, id, error, allGroups }: RedriveOptions = {}): Promise<RedriveResponse> {
     const { caller, queue } = this;
     // The database's time is the upper bound, so that a message that fails again is not redriven again.
     const { at } = await caller.read((client) => summarizeDeadLetters({ client, query: { queue } }));
-    const filter = { queue, consumerGroup: group, partition, transactionId: id, error, to: at, onlyGroup, allGroups };
+    const filter = { queue, consumerGroup: group, partition, transactionId: id, error, to: at, allGroups };
     const total: RedriveResponse = { moved: 0, duplicate: 0, failed: 0, busy: 0, gone: 0, kept: [] };
     let after: string | undefined;
     do {

@@ -6,7 +6,7 @@ import type { MiddlewareOptions } from '../core/middleware.js';
 import { toMs } from '../core/time.js';
 import type { Item, Message } from '../core/types.js';
 import type { Job, QueueDefinition } from '../gen/types.gen.js';
-import { cancelAction, jobStatement, reference, type CancelOptions, type JobOptions, type WithReference } from '../operations/jobs.js';
+import { cancelAction, jobStatement, reference, statusOf, type CancelOptions, type JobOptions, type JobStatus, type WithReference } from '../operations/jobs.js';
 import { outputRequest, reservesOutput, type OutputOptions } from '../operations/output.js';
 import { deliverAt, type TimerOptions } from '../operations/timers.js';
 import { CAPTURED_LEASE, flushProgress, noteOwnAck, requireOwnAckAllowed } from '../worker/own-ack.js';
@@ -156,19 +156,23 @@ export class DatabaseTransaction {
     return duplicate;
   }
 
-  /** Is Regent.jobStatus inside the transaction, whose pushes it sees. An encrypted output is returned as stored. It has no progress or expiry. */
-  async jobStatus(reference: string | undefined, options: JobOptions = {}): Promise<Job> {
+  /** Is TaskJob.status inside the transaction, whose pushes it sees. An encrypted output is returned as stored. */
+  async jobStatus(reference: string | undefined, options: JobOptions = {}): Promise<JobStatus<unknown>> {
     return this.job(jobStatement('status', reference, options));
   }
 
-  /** Is Regent.cancelJob inside the transaction, which must be READ COMMITTED. */
-  async cancelJob(reference: string | undefined, options: JobOptions & CancelOptions = {}): Promise<Job> {
+  /** Is TaskJob.cancel inside the transaction, which must be READ COMMITTED. */
+  async cancelJob(reference: string | undefined, options: JobOptions & CancelOptions = {}): Promise<JobStatus<unknown>> {
     return this.job(jobStatement(cancelAction(options), reference, options));
   }
 
-  private async job(statement: Statement): Promise<Job> {
-    const [{ output, ...job }] = await this.run<Job & { output: string | null }>(statement);
-    return output === null ? job : { ...job, output: JSON.parse(output) as unknown };
+  private async job(statement: Statement): Promise<JobStatus<unknown>> {
+    const [row] = await this.run<{ job: string }>(statement);
+    const job = JSON.parse(row.job, (name, value: unknown): unknown => {
+      if (value === null) return undefined;
+      return name === 'output' || name === 'progress' ? JSON.parse(value as string) : value;
+    }) as Job;
+    return statusOf(job.reference, job);
   }
 
   /** Cancels a timer. Resolves to false if it does not exist, which includes that it has fired. */

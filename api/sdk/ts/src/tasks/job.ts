@@ -3,8 +3,8 @@ import { toNumber } from '../core/numbers.js';
 import { bounded, sleep } from '../core/retry.js';
 import type { Duration } from '../core/time.js';
 import type { JobAction } from '../core/types.js';
-import type { Child, EmittedItem, Job, JournalEntry, RedriveJobRequest, RedriveJobResponse } from '../gen/types.gen.js';
-import { cancelAction, type CancelOptions } from '../operations/jobs.js';
+import type { Child, EmittedItem, JournalEntry, RedriveJobRequest, RedriveJobResponse } from '../gen/types.gen.js';
+import { cancelAction, statusOf, type CancelOptions, type JobStatus } from '../operations/jobs.js';
 import { entryName } from '../operations/journal.js';
 import { currentSignal } from '../worker/scope.js';
 import { currentLoan, type Loan } from '../worker/slots.js';
@@ -18,39 +18,6 @@ import { encodeEntryValue, type Recorded } from './values.js';
 const HANDLER_WAIT_MS = 1000;
 /** How long a request may outlast the timeout of watch or emitted. */
 const RESPONSE_MS = 1000;
-
-/** What has become of a job whose handler returns R. */
-export interface JobStatus<R> {
-  reference: string;
-  /**
-   * retrying means that it has failed, and postponed that it waits for a time, a signal or children. unknown also means that the
-   * job's transaction has not committed.
-   */
-  state: Job['state'] | 'postponed';
-  /** The deliveries so far. */
-  attempts?: number;
-  lastError?: string;
-  /** The time of its timer or of its next retry. */
-  runAt?: Date;
-  /** The name of the worker that has it or had it last. */
-  worker?: string;
-  /** What the handler has returned, as it was decoded from JSON. It stays as long as the job. */
-  output?: R;
-  /** When it was last delivered. */
-  startedAt?: Date;
-  /** When it ended. */
-  finishedAt?: Date;
-  /** Why the handler's result could not be stored. */
-  outputError?: string;
-  /** The handler has completed the job in its own transaction, and its result has yet to be stored. */
-  outputPending?: boolean;
-  /** The latest value of the handler's setProgress. It stays through retries and after the end. */
-  progress?: unknown;
-  /** The time after which it does not start. */
-  expiresAt?: Date;
-  /** The state is canceled because that time has passed. */
-  expired?: boolean;
-}
 
 /** What has become of a child so far. Only a completed one has an output. */
 export type ChildOutcome<R> = Omit<Child, 'state' | 'output'> & {
@@ -279,15 +246,8 @@ export class TaskJob<R> {
   }
 
   private toStatus(job: StoredStatus): JobStatus<R> {
-    const { state, attempts, lastError, runAt, worker, output, startedAt, finishedAt, outputError, outputPending, progress, expiresAt, expired } = job;
-    if (state !== 'unknown') this.#unseenForMs = 0;
-    return {
-      reference: this.reference, state: job.postponed ? 'postponed' : state, attempts: attempts ?? undefined, lastError: lastError ?? undefined,
-      runAt: runAt ? new Date(runAt) : undefined, worker: worker ?? undefined, output: output as R | undefined,
-      startedAt: startedAt ? new Date(startedAt) : undefined, finishedAt: finishedAt ? new Date(finishedAt) : undefined,
-      ...(outputError && { outputError }), ...(outputPending && { outputPending }), ...(progress !== undefined && { progress }),
-      ...(expiresAt && { expiresAt: new Date(expiresAt) }), ...(expired && { expired }),
-    };
+    if (job.state !== 'unknown') this.#unseenForMs = 0;
+    return statusOf(this.reference, job);
   }
 }
 

@@ -474,7 +474,8 @@ class TypedTasks(TestCase):
         self.assertEqual([await sync_to_async(run_tasks)(scheduled=scheduled) for scheduled in (False, True)], [0, 1])
         status = await sync_to_async(job.status)()
         self.assertEqual((status.output, status.progress), ("7 2", 50))
-        self.assertIn("high", (await sync_to_async(regent.job_status)(job.reference)).partition)
+        partition = await sync_to_async(sql)("SELECT partition FROM queen.get_job_v2(%s)", job.reference)
+        self.assertIn("high", partition)
 
     def test_they_use_the_connection_of_the_test(self) -> None:
         with mock.patch("subprocess.Popen", side_effect=AssertionError("a server was started")):
@@ -490,9 +491,9 @@ class TypedTasks(TestCase):
 
     def test_the_methods_of_the_client_see_the_jobs_of_the_test(self) -> None:
         job, other = report.enqueue(3), report.enqueue(4)
-        self.assertEqual(regent.retry_job(other.reference).state, "pending")
-        self.assertEqual(regent.cancel_job(other.reference).state, "canceled")
-        self.assertEqual((run_tasks(), regent.job_status(job.reference).output), (1, 3))
+        self.assertEqual(regent.job(other.reference).retry().state, "pending")
+        self.assertEqual(regent.job(other.reference).cancel().state, "canceled")
+        self.assertEqual((run_tasks(), regent.job(job.reference).status().output), (1, 3))
         with self.assertRaises(RegentError) as late:
             regent.set_output(reported.pop(), 5)
         self.assertEqual((late.exception.status, notes()), (409, []))
