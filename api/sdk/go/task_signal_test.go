@@ -105,3 +105,28 @@ func (f stepFixture) signalDuringBackoff(t *testing.T) {
 	require.WithinDuration(t, time.Now().Add(time.Hour), must(jobs[0].Status(t.Context())).RunAt, 10*time.Minute)
 	require.WithinDuration(t, time.Now().Add(365*24*time.Hour), must(jobs[1].Status(t.Context())).RunAt, 10*time.Minute)
 }
+
+// The status inside a transaction has all members of the one from the server.
+func (f stepFixture) statusInATransaction(t *testing.T) {
+	job := start(t, f.c, stepTask(t, intOptions{}, func(ctx context.Context, _ regent.Message[int]) (int, error) {
+		regent.SetProgress(ctx, "half")
+		return regent.WaitForSignal[int](ctx, "go", time.Hour)
+	}))
+	requireSame := func(state rest.JobState) {
+		tx := must(f.Pool.Begin(t.Context()))
+		defer tx.Rollback(t.Context())
+		inside := must(regent.WithinPgx(nil, tx).JobStatus(t.Context(), job.Reference(), ""))
+		outside := must(must(f.c.Job(job.Reference())).Status(t.Context()))
+		require.WithinDuration(t, outside.RunAt, inside.RunAt, time.Millisecond)
+		require.WithinDuration(t, outside.StartedAt, inside.StartedAt, time.Millisecond)
+		require.WithinDuration(t, outside.FinishedAt, inside.FinishedAt, time.Millisecond)
+		outside.RunAt, outside.StartedAt, outside.FinishedAt = inside.RunAt, inside.StartedAt, inside.FinishedAt
+		require.Equal(t, outside, inside)
+		require.Equal(t, []any{state, `"half"`}, []any{inside.State, inside.Progress})
+	}
+	awaitEntry(t, job, "go")
+	requireSame(regent.JobPostponed)
+	must(job.SendSignal(t.Context(), "go", 7))
+	require.Equal(t, 7, must(job.Wait(t.Context())))
+	requireSame(rest.JobCompleted)
+}

@@ -54,7 +54,7 @@ func TestSteps(t *testing.T) {
 	runStepTests(t, func(f stepFixture) map[string]func(*testing.T) {
 		return map[string]func(*testing.T){
 			"replay": f.replay, "ignored suspension": f.ignoredSuspension, "misuse": f.misuse, "transactions": f.stepTransactions,
-			"signals": f.signals, "children": f.children,
+			"signals": f.signals, "children": f.children, "status in a transaction": f.statusInATransaction,
 		}
 	})
 }

@@ -4,6 +4,7 @@ import os
 import unittest
 
 from job_details import details
+
 from regent import AsyncRegent, Item, Regent, RegentError, Transaction, job_reference
 from regent._core._reference import build_reference
 

@@ -9,10 +9,10 @@ from pathlib import Path
 from typing import Any, assert_type
 
 import psycopg
+from job_details import details
 from patience import PATIENCE, eventually
 from test_tasks import URL, Case, Email, ignore
 
-from job_details import details
 from regent import ArgumentTask, AsyncRegent, Failure, Item, JobFailed, JobHandle, Message, Regent, Task, current_job
 from regent.testing import capture, drain, pushed
 

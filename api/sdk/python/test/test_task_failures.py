@@ -21,6 +21,7 @@ from unittest import mock
 import msgspec
 import pydantic
 import sentry_sdk
+from job_details import details
 from patience import PATIENCE, eventually
 from sentry_sdk.envelope import Envelope
 from sentry_sdk.integrations.asyncio import patch_asyncio
@@ -29,7 +30,6 @@ from sentry_sdk.integrations.logging import LoggingIntegration
 from sentry_sdk.transport import Transport
 from test_tasks import URL, Case, Email, ignore
 
-from job_details import details
 from regent import Failure, Item, JobFailed, Message, NoOutput, Postpone, Regent, RetryAfter, canceled
 from regent.testing import drain
 

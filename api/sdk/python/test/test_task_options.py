@@ -16,10 +16,10 @@ from unittest import mock
 
 import httpx
 import psycopg
+from job_details import details
 from patience import PATIENCE, eventually
 from test_tasks import URL, Case, ignore
 
-from job_details import details
 from regent import (
     AsyncRegent,
     Item,

@@ -20,11 +20,11 @@ import psycopg_pool
 import sqlalchemy
 import transaction  # type: ignore[import-untyped]
 import zope.sqlalchemy  # type: ignore[import-untyped]
+from job_details import details
 from libraries import DSN, LIBRARIES, Connection, connect, engine, enter, wait
 from sqlalchemy import orm
 from sqlalchemy.ext import asyncio as aio
 
-from job_details import details
 from regent import AsyncRegent, Item, Message, Outgoing, Regent, Transaction, check
 from regent.rest.api.messages import pop_queue
 

@@ -55,6 +55,29 @@ export function types(regent: Regent, options: TaskOptions<number>, mock: TaskMe
 }
 
 await describe('steps', { concurrency: 4, timeout: 300_000 }, () => {
+  void test('the status in a transaction is that of the job', async () => {
+    const regent = client();
+    const task = regent.task(randomUUID(), STEPS, async (_: number, message) => {
+      message.setProgress({ done: null });
+      return { by: await message.waitForSignal('go') };
+    });
+    const job = await task.enqueue(0);
+    const compare = async () => {
+      const connection = await pool.connect();
+      await connection.query('BEGIN');
+      const inside = await regent.within(connection).jobStatus(job.reference).finally(() => connection.query('COMMIT').finally(() => connection.release()));
+      assert.deepEqual(inside, await job.status());
+      assert.deepEqual(inside.progress, { done: null });
+    };
+    await working(regent, async () => {
+      await waitsFor(job, 'go');
+      await compare();
+      await job.sendSignal('go', null);
+      await job.wait();
+      await compare();
+    });
+  });
+
   void test('a step runs once, and its value passes through JSON even the first time', async () => {
     const regent = client();
     const [ran, seen]: unknown[][] = [[], []];

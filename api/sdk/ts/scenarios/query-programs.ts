@@ -20,10 +20,10 @@ export const queryPrograms: Record<string, Program> = {
   async storedReferences(regent) {
     const [child] = (await regent.jobs({ state: 'completed' }).page()).jobs;
     say(child.progress, child.output, await regent.job(child.reference).wait());
-    const parent = regent.job(child.parent!);
+    const parent = regent.job(child.parent);
     say((await parent.status()).state, (await parent.cancel()).state);
     const [{ reference }] = await regent.push('q', { value: 1 });
-    say((await regent.job(reference!, { group: 'a' }).cancel()).state, (await regent.job(reference!, { group: 'b' }).status()).state);
+    say((await regent.job(reference, { group: 'a' }).cancel()).state, (await regent.job(reference, { group: 'b' }).status()).state);
     say(await outcome(Promise.resolve('damaged').then((text) => regent.job(text))), (await regent.job(jobReference('none', undefined, '1')).status()).state);
   },
 };

@@ -59,10 +59,21 @@ def status_of(job: Job, decode: Callable[[Any, Any], tuple[Any, Any]] | None = N
     output, progress = (None if isinstance(value, Unset) else value for value in (job.output, job.progress))
     if decode:
         output, progress = decode(output, progress)
-    state: State = "postponed" if job.postponed else job.state.value
-    ending = (job.started_at or None, job.finished_at or None, job.output_error or None)
-    later = (progress, bool(job.expired), job.expires_at or None, bool(job.output_pending))
-    return JobStatus(state, job.attempts, job.last_error, output, job.run_at, job.worker, *ending, *later)
+    return JobStatus(
+        state="postponed" if job.postponed else job.state.value,
+        attempts=job.attempts,
+        last_error=job.last_error,
+        output=output,
+        run_at=job.run_at,
+        worker=job.worker,
+        started_at=job.started_at or None,
+        finished_at=job.finished_at or None,
+        output_error=job.output_error or None,
+        progress=progress,
+        expired=bool(job.expired),
+        expires_at=job.expires_at or None,
+        output_pending=bool(job.output_pending),
+    )
 
 
 def job_reference(queue: str, partition: str | None, id: str) -> str:

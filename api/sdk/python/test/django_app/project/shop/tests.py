@@ -493,7 +493,8 @@ class TypedTasks(TestCase):
         job, other = report.enqueue(3), report.enqueue(4)
         self.assertEqual(regent.job(other.reference).retry().state, "pending")
         self.assertEqual(regent.job(other.reference).cancel().state, "canceled")
-        self.assertEqual((run_tasks(), regent.job(job.reference).status().output), (1, 3))
+        # The task returns None, so its handle shows the value of set_output as progress.
+        self.assertEqual((run_tasks(), regent.job(job.reference).status().progress), (1, 3))
         with self.assertRaises(RegentError) as late:
             regent.set_output(reported.pop(), 5)
         self.assertEqual((late.exception.status, notes()), (409, []))
