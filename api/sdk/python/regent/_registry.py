@@ -31,7 +31,6 @@ from ._worker._slots import Slots
 
 H = TypeVar("H", bound=Callable[[Message[Any]], object])
 B = TypeVar("B", bound=Callable[[list[Message[Any]]], object])
-W = TypeVar("W", bound="_Registry")
 
 _DEFAULT_MAX_RUNNING = 20
 
@@ -246,7 +245,7 @@ class AsyncWorker(_Registry):
             await supervisor.run(consumers, no_signals)
 
 
-def add_all(worker: W, tasks: Mapping[str, BaseTask[Any, Any]], options: WorkOptions) -> W:
+def add_all[W: _Registry](worker: W, tasks: Mapping[str, BaseTask[Any, Any]], options: WorkOptions) -> W:
     """Register the tasks of a client."""
     if not tasks:
         raise ValueError("the client has no tasks: import the modules that define them before work")

@@ -11,7 +11,7 @@ import threading
 import time
 from collections.abc import Awaitable, Callable, Coroutine, Generator
 from dataclasses import dataclass, field
-from typing import Any, Concatenate, ParamSpec, Protocol, TypeVar, cast
+from typing import Any, Concatenate, Protocol, cast
 from urllib.parse import quote
 
 import httpx
@@ -96,15 +96,10 @@ class Resource:
         self._middleware = client._middleware
 
 
-C = TypeVar("C", bound=Caller)
-F = TypeVar("F", bound=Callable[..., object], covariant=True)
-P = ParamSpec("P")
-R = TypeVar("R")
-T = TypeVar("T")
-Exchange = Generator[Request, Any, T]
+type Exchange[T] = Generator[Request, Any, T]
 
 
-def blocking(operation: Callable[Concatenate[C, P], Exchange[T]]) -> Callable[Concatenate[C, P], T]:
+def blocking[C: Caller, **P, T](operation: Callable[Concatenate[C, P], Exchange[T]]) -> Callable[Concatenate[C, P], T]:
     """Turn an operation into a plain method."""
 
     @functools.wraps(operation)
@@ -114,7 +109,7 @@ def blocking(operation: Callable[Concatenate[C, P], Exchange[T]]) -> Callable[Co
     return method
 
 
-def awaitable(
+def awaitable[C: Caller, **P, T](
     operation: Callable[Concatenate[C, P], Exchange[T]],
 ) -> Callable[Concatenate[C, P], Coroutine[Any, Any, T]]:
     """Turn an operation into an async method."""
@@ -126,26 +121,26 @@ def awaitable(
     return method
 
 
-class _Static(Protocol[F]):
+class _Static[F](Protocol):
     def __get__(self, instance: object, owner: object, /) -> F: ...
 
 
-def static(function: F) -> _Static[F]:  # type: ignore[misc]
+def static[F: Callable[..., object]](function: F) -> _Static[F]:
     """Do the same as staticmethod, after which mypy would know only the first of a function's overloads."""
     return cast(_Static[F], staticmethod(function))
 
 
-def run(caller: Caller, exchange: Exchange[T]) -> T:
+def run[T](caller: Caller, exchange: Exchange[T]) -> T:
     """Make an operation's requests and return its result."""
     return drive(exchange, functools.partial(_send, caller))
 
 
-async def run_async(caller: Caller, exchange: Exchange[T]) -> T:
+async def run_async[T](caller: Caller, exchange: Exchange[T]) -> T:
     """Do the same as run with asyncio."""
     return await drive_async(exchange, functools.partial(_send_async, caller))
 
 
-def drive(exchange: Generator[R, Any, T], send: Callable[[R], object]) -> T:
+def drive[R, T](exchange: Generator[R, Any, T], send: Callable[[R], object]) -> T:
     """Answer everything that the exchange yields with the result or the error of send, and return its result."""
     try:
         request = next(exchange)
@@ -160,7 +155,7 @@ def drive(exchange: Generator[R, Any, T], send: Callable[[R], object]) -> T:
         return cast(T, done.value)
 
 
-async def drive_async(exchange: Generator[R, Any, T], send: Callable[[R], Awaitable[object]]) -> T:
+async def drive_async[R, T](exchange: Generator[R, Any, T], send: Callable[[R], Awaitable[object]]) -> T:
     """Do the same as drive with asyncio."""
     try:
         request = next(exchange)

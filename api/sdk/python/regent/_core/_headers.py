@@ -4,12 +4,11 @@ import contextlib
 from collections.abc import Generator
 from typing import Any
 
-from ._exchange import R, T
 from ._items import Encoded, copy_headers
 from ._middleware import Middleware, Outgoing
 
 
-def with_middleware(
+def with_middleware[R, T](
     middleware: Middleware, messages: list[Encoded], send: Generator[R, Any, T]
 ) -> Generator[R, Any, T]:
     """Run send inside the push middleware, which can change the headers of the messages."""

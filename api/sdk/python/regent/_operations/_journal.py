@@ -9,7 +9,7 @@ from datetime import datetime
 from typing import Any
 
 from .._core._encoding import encode_typed
-from .._core._exchange import Exchange, R, Request, members, segment
+from .._core._exchange import Exchange, Request, members, segment
 from .._core._types import RegentError
 from ..rest.models.child_counts import ChildCounts
 from ..rest.models.redrive_job_response import RedriveJobResponse
@@ -110,7 +110,7 @@ def journal_page(reference: str, after: str | None) -> Exchange[Any]:
     return (yield Request(f"/api/v1/jobs/{segment(reference)}/journal", None, members(after=after), True))
 
 
-def read_journal(
+def read_journal[R](
     reference: str, page_of: Callable[[str, str | None], Generator[R, Any, Any]]
 ) -> Generator[R, Any, list[JournalEntry]]:
     """Return the entries of all pages."""
@@ -146,7 +146,7 @@ def children_page(reference: str, name: str, after: str | None) -> Exchange[Any]
     return (yield Request(f"/api/v1/jobs/{segment(reference)}/children", None, members(name=name, after=after), True))
 
 
-def read_children(
+def read_children[R](
     reference: str, name: str, page_of: Callable[[str, str, str | None], Generator[R, Any, Any]]
 ) -> Generator[R, Any, list[dict[str, Any]]]:
     """Return the children of all pages, or none if the job has not reached the spawn."""

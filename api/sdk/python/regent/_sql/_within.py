@@ -6,7 +6,7 @@ from collections.abc import Callable, Coroutine, Mapping, Sequence
 from datetime import datetime
 from typing import Any, Concatenate
 
-from .._core._exchange import Caller, P, T, drive, drive_async
+from .._core._exchange import Caller, drive, drive_async
 from .._core._headers import with_middleware
 from .._core._items import timer_headers
 from .._core._middleware import Middleware, PushMiddleware
@@ -89,7 +89,9 @@ def _set_output(self: _Within, message: Message, value: Any, *, ttl: float | Non
     return _statements.set_output(output_members(message, ttl), value)
 
 
-def _blocking(operation: Callable[Concatenate[_Within, P], Operation[T]]) -> Callable[Concatenate[_Within, P], T]:
+def _blocking[**P, T](
+    operation: Callable[Concatenate[_Within, P], Operation[T]],
+) -> Callable[Concatenate[_Within, P], T]:
     @functools.wraps(operation)
     def method(self: _Within, /, *args: P.args, **kwargs: P.kwargs) -> T:
         return drive(operation(self, *args, **kwargs), self._execute)
@@ -97,7 +99,7 @@ def _blocking(operation: Callable[Concatenate[_Within, P], Operation[T]]) -> Cal
     return method
 
 
-def _awaitable(
+def _awaitable[**P, T](
     operation: Callable[Concatenate[_Within, P], Operation[T]],
 ) -> Callable[Concatenate[_Within, P], Coroutine[Any, Any, T]]:
     @functools.wraps(operation)

@@ -3,12 +3,10 @@
 import re
 from collections.abc import Callable, Mapping
 from types import TracebackType
-from typing import Any, Generic, Self, TypeVar
+from typing import Any, Self
 
 from .._core._types import RegentError
 from ._enqueue import NewJob
-
-H = TypeVar("H")
 
 _MAX_JOBS, _MAX_BYTES = 1000, 1 << 20
 # One statement takes its locks in order, whereas several in one transaction can deadlock with those of another.
@@ -16,7 +14,7 @@ _LOCKING_LIMITS = 100_000, 64 << 20
 _JOB_IN_ERROR = re.compile(r"\bjobs\[(\d+)]")
 
 
-class Bulk(Generic[H]):
+class Bulk[H]:
     """Use it in "with", and pass the handles of each chunk that it returns to stored."""
 
     def __init__(self, items: object, new_job: Callable[[Any], NewJob], in_transaction: bool):

@@ -1,19 +1,17 @@
 """The calls with which a job reads its mailbox."""
 
-from typing import Any, TypeVar, overload
+from typing import Any, overload
 
 from .._core._decoders import MISMATCH, decoder
 from .._core._types import DeadLetter
 from ._journal_run import Key, Run, Work, misuse, require_run
 from ._journal_wait import Timeout, receive_value, wait_with_timeout
 
-T = TypeVar("T")
-
 _CLOSE = "mailbox_close", "close_mailbox"
 
 
 @overload
-def receive(name: str, value_type: type[T], *, timeout: Timeout = None) -> T: ...
+def receive[T](name: str, value_type: type[T], *, timeout: Timeout = None) -> T: ...
 @overload
 def receive(name: str, value_type: Any = Any, *, timeout: Timeout = None) -> Any: ...
 def receive(name: str, value_type: Any = Any, *, timeout: Timeout = None) -> Any:
@@ -32,7 +30,7 @@ def receive(name: str, value_type: Any = Any, *, timeout: Timeout = None) -> Any
 
 
 @overload
-async def areceive(name: str, value_type: type[T], *, timeout: Timeout = None) -> T: ...
+async def areceive[T](name: str, value_type: type[T], *, timeout: Timeout = None) -> T: ...
 @overload
 async def areceive(name: str, value_type: Any = Any, *, timeout: Timeout = None) -> Any: ...
 async def areceive(name: str, value_type: Any = Any, *, timeout: Timeout = None) -> Any:
@@ -43,7 +41,7 @@ async def areceive(name: str, value_type: Any = Any, *, timeout: Timeout = None)
 
 
 @overload
-def close_mailbox(value_type: type[T]) -> list[T]: ...
+def close_mailbox[T](value_type: type[T]) -> list[T]: ...
 @overload
 def close_mailbox(value_type: Any = Any) -> list[Any]: ...
 def close_mailbox(value_type: Any = Any) -> list[Any]:
@@ -62,7 +60,7 @@ def close_mailbox(value_type: Any = Any) -> list[Any]:
 
 
 @overload
-async def aclose_mailbox(value_type: type[T]) -> list[T]: ...
+async def aclose_mailbox[T](value_type: type[T]) -> list[T]: ...
 @overload
 async def aclose_mailbox(value_type: Any = Any) -> list[Any]: ...
 async def aclose_mailbox(value_type: Any = Any) -> list[Any]:

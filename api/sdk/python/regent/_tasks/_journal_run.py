@@ -18,7 +18,7 @@ import time
 import uuid
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Iterator
 from concurrent.futures import Future
-from typing import Any, NamedTuple, NoReturn, TypeVar
+from typing import Any, NamedTuple, NoReturn
 
 from .._core._event_loops import running_loop
 from .._core._exchange import Exchange, Request, single
@@ -38,8 +38,6 @@ from .._worker._task_retries import Retries
 from .._worker._worker import current_worker, is_aborted, job_canceled, raise_if_interrupted
 from ._journal_link import Link, WorkerLink, is_undecryptable, new_future
 from ._journal_link import Work as Work
-
-T = TypeVar("T")
 
 Entry = dict[str, Any]
 
@@ -260,10 +258,10 @@ class Run:
                 self._latest_failures.append(self._failures[error][0])
             raise
 
-    def drive(self, work: Work[T]) -> T:
+    def drive[T](self, work: Work[T]) -> T:
         return self.link.drive(work)
 
-    async def drive_async(self, work: Work[T]) -> T:
+    async def drive_async[T](self, work: Work[T]) -> T:
         return await self.link.drive_async(work)
 
     def entry(self, key: Key) -> Work[Entry | None]:
@@ -300,7 +298,7 @@ class Run:
                 self._counter = max(self._counter, position)
             return self._counter + 1 if key.kind == "patch" else self._positions[key]
 
-    def in_turn(self, work: Work[T]) -> Work[T]:
+    def in_turn[T](self, work: Work[T]) -> Work[T]:
         """Do work after that which other calls have passed here before, unless the run is stopped by then."""
         with self._lock:
             earlier, self._turn = self._turn, (turn := new_future())

@@ -15,7 +15,7 @@ from annotationlib import Format, get_annotations
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import AbstractAsyncContextManager, AbstractContextManager
 from datetime import timedelta
-from typing import Any, TypeVar, overload
+from typing import Any, overload
 
 from .._core._annotations import evaluate
 from .._core._decoders import MISMATCH, decoder
@@ -41,9 +41,6 @@ from ._journal_run import Entry, Key, Run, Work, current_step, find_run, misuse
 from ._journal_wait import Timeout
 from ._options import whole
 
-C = TypeVar("C")
-T = TypeVar("T")
-
 _OUTSIDE = (
     "%s runs outside a job, so it could not be recorded; if a job has started this thread, give the thread a copy of "
     "the job's context with contextvars.copy_context().run"
@@ -58,7 +55,7 @@ _has_worker = False
 
 
 @overload
-def step(
+def step[T](
     name: str,
     function: Callable[[], T],
     *,
@@ -67,7 +64,7 @@ def step(
     timeout: Timeout = None,
 ) -> T: ...
 @overload
-def step(
+def step[C, T](
     name: str,
     function: Callable[[C], T],
     *,
@@ -77,7 +74,7 @@ def step(
     timeout: Timeout = None,
 ) -> T: ...
 @overload
-def step(
+def step[T](
     name: str,
     function: Callable[[], T],
     *,
@@ -130,7 +127,7 @@ def step(
 
 
 @overload
-async def astep(
+async def astep[T](
     name: str,
     function: Callable[[], Awaitable[T]],
     *,
@@ -139,7 +136,7 @@ async def astep(
     timeout: Timeout = None,
 ) -> T: ...
 @overload
-async def astep(
+async def astep[T](
     name: str,
     function: Callable[[], T],
     *,
@@ -148,7 +145,7 @@ async def astep(
     timeout: Timeout = None,
 ) -> T: ...
 @overload
-async def astep(
+async def astep[C, T](
     name: str,
     function: Callable[[C], Awaitable[T]],
     *,
@@ -158,7 +155,7 @@ async def astep(
     timeout: Timeout = None,
 ) -> T: ...
 @overload
-async def astep(
+async def astep[T](
     name: str,
     function: Callable[[], Awaitable[T]],
     *,
@@ -247,7 +244,7 @@ def outside_job(kind: str, name: str) -> contextlib.nullcontext[Key]:
     return contextlib.nullcontext(Key(kind, name))
 
 
-async def _in_time(work: Callable[[], Awaitable[T]]) -> T:
+async def _in_time[T](work: Callable[[], Awaitable[T]]) -> T:
     """Interrupt work at the timeout of the current step or its job."""
     limit = min(job_limit.get(), step_limit.get(), key=lambda limit: limit.end)
     if limit.end == math.inf:

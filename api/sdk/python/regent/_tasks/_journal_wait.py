@@ -2,7 +2,7 @@
 
 import math
 from datetime import datetime, timedelta
-from typing import Any, TypeVar, overload
+from typing import Any, overload
 
 from .._core._decoders import MISMATCH, decoder
 from .._core._journal_errors import SignalTimeout, Suspended
@@ -11,8 +11,6 @@ from .._core._types import DeadLetter
 from .._operations._timers import time_text
 from ._enqueue import milliseconds
 from ._journal_run import Entry, Key, Run, Work, misuse, require_run
-
-T = TypeVar("T")
 
 Timeout = float | timedelta | None
 
@@ -51,7 +49,7 @@ def _sleep(run: Run, key: Key, duration: float | timedelta | datetime) -> Work[E
 
 
 @overload
-def wait_for_signal(name: str, value_type: type[T], *, timeout: Timeout = None) -> T: ...
+def wait_for_signal[T](name: str, value_type: type[T], *, timeout: Timeout = None) -> T: ...
 @overload
 def wait_for_signal(name: str, value_type: Any = Any, *, timeout: Timeout = None) -> Any: ...
 def wait_for_signal(name: str, value_type: Any = Any, *, timeout: Timeout = None) -> Any:
@@ -68,7 +66,7 @@ def wait_for_signal(name: str, value_type: Any = Any, *, timeout: Timeout = None
 
 
 @overload
-async def await_for_signal(name: str, value_type: type[T], *, timeout: Timeout = None) -> T: ...
+async def await_for_signal[T](name: str, value_type: type[T], *, timeout: Timeout = None) -> T: ...
 @overload
 async def await_for_signal(name: str, value_type: Any = Any, *, timeout: Timeout = None) -> Any: ...
 async def await_for_signal(name: str, value_type: Any = Any, *, timeout: Timeout = None) -> Any:

@@ -4,7 +4,7 @@ import json
 import uuid
 from collections.abc import Mapping
 from datetime import UTC, datetime
-from typing import Any, TypeVar
+from typing import Any
 
 from .._core._encoding import encode_typed
 from .._core._items import copy_headers
@@ -13,10 +13,8 @@ from .._core._types import Message
 from ..rest.models.popped_message import PoppedMessage
 from ..rest.types import UNSET
 
-T = TypeVar("T")
 
-
-def message(
+def message[T](
     value: T, *, attempt: int = 1, queue: str = "test", headers: Mapping[str, str] | None = None, **fields: Any
 ) -> Message[T]:
     """Return a message as a handler would receive it. No server knows it, so it cannot be acknowledged.
