@@ -157,7 +157,8 @@ def named_types(annotations: list[Any]) -> list[Any]:
     """Return the aliases and the keyword arguments behind **options, which are private but in signatures."""
     names = (n for a in annotations if isinstance(a, griffe.Expr) for n in a.iterate(flat=True))
     paths = {n.canonical_path for n in names if isinstance(n, griffe.ExprName) and n.name not in ("args", "kwargs")}
-    found = (PACKAGE.modules_collection[path] for path in paths if is_hand_written(path))
+    # The path of a type parameter has the form function[T].
+    found = (PACKAGE.modules_collection[path] for path in paths if is_hand_written(path) and "[" not in path)
     items = {item.path: item for item in (f.final_target if f.is_alias else f for f in found)}.values()
     aliases = (item for item in items if item.is_attribute and not re.match("TypeVar|ParamSpec", str(item.value)))
     return [*aliases, *(item for item in items if item.is_class and item.name.endswith("Options"))]
