@@ -9,7 +9,7 @@ ignore (
 
 require (
 	github.com/MicahParks/jwkset v1.0.0
-	github.com/VictoriaMetrics/metricsql v0.87.6
+	github.com/VictoriaMetrics/metricsql v0.88.0
 	github.com/a-h/templ v0.3.1118
 	github.com/agnivade/levenshtein v1.2.2
 	github.com/danielgtaylor/huma/v2 v2.42.0
@@ -37,7 +37,7 @@ require (
 	github.com/swaggest/swgui v1.8.9
 	github.com/theory/jsonpath v0.20.0
 	github.com/twmb/franz-go v1.22.6
-	github.com/twmb/franz-go/pkg/kadm v1.20.1
+	github.com/twmb/franz-go/pkg/kadm v1.20.2
 	github.com/twmb/franz-go/pkg/kmsg v1.15.3
 	github.com/vbauerster/mpb/v8 v8.17.1
 	go.uber.org/goleak v1.3.0

@@ -4,7 +4,7 @@ go 1.27.0
 
 require (
 	github.com/getsentry/sentry-go v0.50.1
-	github.com/getsentry/sentry-go/slog v0.50.0
+	github.com/getsentry/sentry-go/slog v0.50.1
 	github.com/stretchr/testify v1.12.1
 	regent.local/regent v0.0.0
 )
