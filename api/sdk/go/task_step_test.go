@@ -54,7 +54,7 @@ func TestSteps(t *testing.T) {
 	runStepTests(t, func(f stepFixture) map[string]func(*testing.T) {
 		return map[string]func(*testing.T){
 			"replay": f.replay, "ignored suspension": f.ignoredSuspension, "misuse": f.misuse, "transactions": f.stepTransactions,
-			"signals": f.signals, "children": f.children,
+			"signals": f.signals, "children": f.children, "status in a transaction": f.statusInATransaction,
 		}
 	})
 }
@@ -688,7 +688,7 @@ func (f stepFixture) cancelBetweenSteps(t *testing.T) {
 	results, reports := make(chan []any, 10), new(lockedLog)
 	task := stepTask(t, intOptions{}, func(ctx context.Context, m regent.Message[int]) (any, error) {
 		value, err := regent.Step(ctx, "a", func(context.Context) (int, error) {
-			return 7, errorOf(f.c.CancelJob(t.Context(), m.Reference(), ""))
+			return 7, errorOf(must(f.c.Job(m.Reference())).Cancel(t.Context()))
 		})
 		results <- []any{value, err, errorOf(ran.step(ctx, "b", nil))}
 		return nil, nil
