@@ -9,10 +9,10 @@ type ChangedRequest struct {
 
 // ChangedQuery asks for one page of one queue.
 type ChangedQuery struct {
-	Queue string     `json:"queue" minLength:"1" maxLength:"255" example:"orders"`
-	Since *time.Time `json:"since,omitempty" nullable:"true" doc:"Partitions written at or after it, by time and name; no overlap is needed, the server adds some. Without it all partitions, by name. Finer than a microsecond is cut off." example:"2025-01-31T12:00:00.000000Z"`
-	After *string    `json:"after,omitempty" nullable:"true" doc:"The opaque next value of the previous page."`
-	Limit *int64     `json:"limit,omitempty" nullable:"true" default:"1000" doc:"Partitions of a page; clamped to between 1 and 1000." example:"1000"`
+	Queue *string `json:"queue" nullable:"false" minLength:"1" maxLength:"255" example:"orders"`
+	Since *string `json:"since,omitempty" format:"date-time" nullable:"true" doc:"Partitions written at or after it, by time and name; no overlap is needed, the server adds some. Without it all partitions, by name. Finer than a microsecond is cut off." example:"2025-01-31T12:00:00.000000Z"`
+	After *string `json:"after,omitempty" nullable:"true" doc:"The opaque next value of the previous page."`
+	Limit *int64  `json:"limit,omitempty" nullable:"true" default:"1000" doc:"Partitions of a page; clamped to between 1 and 1000." example:"1000"`
 }
 
 // ChangedResponse has one element per entry, in request order.

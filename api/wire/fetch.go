@@ -5,16 +5,16 @@ import "time"
 // FetchRequest is the body of a fetch.
 type FetchRequest struct {
 	Entries   []FetchEntry `json:"entries" maxItems:"1024" doc:"What to read, answered in this order."`
-	MaxWaitMs int64        `json:"maxWaitMs,omitempty" doc:"Longest wait for minBytes, in milliseconds; clamped to between 0 and 30000." example:"5000"`
-	MinBytes  int64        `json:"minBytes,omitempty" default:"1" doc:"Payload bytes, of all entries, that end the wait. 0: never wait." example:"1"`
+	MaxWaitMs *int64       `json:"maxWaitMs,omitempty" doc:"Longest wait for minBytes, in milliseconds; clamped to between 0 and 30000." example:"5000"`
+	MinBytes  *int64       `json:"minBytes,omitempty" default:"1" doc:"Payload bytes, of all entries, that end the wait. 0: never wait." example:"1"`
 }
 
 // FetchEntry is one partition to read from.
 type FetchEntry struct {
-	Queue     string  `json:"queue" maxLength:"255" example:"orders"`
+	Queue     *string `json:"queue" nullable:"false" maxLength:"255" example:"orders"`
 	Partition *string `json:"partition,omitempty" nullable:"true" maxLength:"255" doc:"Partition name. Required if the queue is unordered or has spreadPartitions or numberedPartitions; otherwise Default if omitted. A number is read as text." example:"customer-17"`
-	Offset    int64   `json:"offset" minimum:"0" doc:"First offset to read." example:"1400"`
-	MaxBytes  int64   `json:"maxBytes,omitempty" default:"1048576" doc:"Payload bytes as they are stored, compressed; clamped to between 1 and 8388608. Whole segments of up to 1000 messages are read; only the first one of a call may be larger." example:"1048576"`
+	Offset    *int64  `json:"offset" nullable:"false" minimum:"0" doc:"First offset to read." example:"1400"`
+	MaxBytes  *int64  `json:"maxBytes,omitempty" default:"1048576" doc:"Payload bytes as they are stored, compressed; clamped to between 1 and 8388608. Whole segments of up to 1000 messages are read; only the first one of a call may be larger." example:"1048576"`
 }
 
 // FetchResponse has one element per entry, in request order.

@@ -6,8 +6,8 @@ import "time"
 type TransactionRequest struct {
 	Operations     []TransactionOperation `json:"operations" doc:"May be empty if there are kv or timers operations. Pushes and acknowledgments for any queues, partitions and groups. At most 250000 messages and acknowledgments by default (REGENT_MAX_ITEMS)."`
 	RequiredLeases []string               `json:"requiredLeases,omitempty" nullable:"true" doc:"Leases under which the acknowledged messages were delivered."`
-	KV             []KVOperation          `json:"kv,omitempty" nullable:"true" scanned:"false" doc:"At most 64 key-value operations on 256 keys, without getPrefix. They run first."`
-	Timers         []TimerOperation       `json:"timers,omitempty" nullable:"true" scanned:"false" doc:"Timers to schedule or cancel."`
+	KV             []KVOperation          `json:"kv,omitempty" nullable:"true" separate:"true" doc:"At most 64 key-value operations on 256 keys, without getPrefix. They run first."`
+	Timers         []TimerOperation       `json:"timers,omitempty" nullable:"true" separate:"true" doc:"Timers to schedule or cancel."`
 }
 
 // TransactionOperation is a push of several items, a push of one message or an acknowledgment.
@@ -15,6 +15,11 @@ type TransactionOperation struct {
 	Type  string            `json:"type" enum:"push,ack" example:"push"`
 	Items []TransactionItem `json:"items,omitempty" nullable:"true" doc:"push: the messages. If omitted, the operation itself is the message."`
 	TransactionItem
+	TransactionAck
+}
+
+// TransactionAck has the members that only an acknowledgment has.
+type TransactionAck struct {
 	PartitionID   string  `json:"partitionId,omitempty" doc:"ack: as delivered." example:"7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11"`
 	Status        *string `json:"status,omitempty" nullable:"true" doc:"ack: completed (also success, acked, ok, or none), retry, unstarted, dlq; anything else is failed." example:"completed"`
 	ConsumerGroup *string `json:"consumerGroup,omitempty" nullable:"true" maxLength:"255" doc:"ack: the group that received the message." example:"billing"`

@@ -2,40 +2,15 @@ package codec
 
 import "strings"
 
-// AckFields holds the members of one acknowledgment in an ack or transaction request.
-type AckFields struct {
-	ID, Partition, Lease OptionalText
-	status, reason       OptionalText
-}
-
-// Scan reads the named member, or skips it if it is unknown.
-func (f *AckFields) Scan(s *Scanner, name string) error {
-	switch name {
-	case "transactionId":
-		return f.ID.Scan(s, name, CheckID)
-	case "partitionId":
-		return f.Partition.Scan(s, name, AnyText)
-	case "status":
-		return f.status.Scan(s, name, AnyText)
-	case "leaseId":
-		return f.Lease.Scan(s, name, CheckID)
-	case "error":
-		return f.reason.Scan(s, name, AnyText)
-	case "type": // of an operation in a transaction
-		return s.Skip()
-	}
-	return s.Ignore(name)
-}
-
-// Status returns the status as the stored functions name it. An unknown status means failed.
-func (f *AckFields) Status() string {
-	if !f.status.Present {
+// OptionalAckStatus is AckStatus for a member that may be absent, which means completed.
+func OptionalAckStatus(sent *string) string {
+	if sent == nil {
 		return "completed"
 	}
-	return AckStatus(f.status.Text)
+	return AckStatus(*sent)
 }
 
-// AckStatus normalizes a status that a client sent.
+// AckStatus returns a status that a client sent as the stored functions name it. An unknown status means failed.
 func AckStatus(sent string) string {
 	switch status := strings.ToLower(strings.TrimSpace(sent)); status {
 	case "completed", "success", "acked", "ok":
@@ -46,13 +21,12 @@ func AckStatus(sent string) string {
 	return "failed"
 }
 
-// Reason returns the error text with NUL escaped, so that it cannot prevent a dead letter from
-// being stored.
-func (f *AckFields) Reason() *string {
-	if !f.reason.Present {
+// AckReason returns the error text of an ack with NUL escaped, so that it cannot prevent a dead letter from being stored.
+func AckReason(sent *string) *string {
+	if sent == nil {
 		return nil
 	}
-	return new(EscapeNUL(f.reason.Text))
+	return new(EscapeNUL(*sent))
 }
 
 // EscapeNUL returns text in a form that PostgreSQL can store.

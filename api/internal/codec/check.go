@@ -72,9 +72,6 @@ func CheckText(text string) string {
 	return ""
 }
 
-// AnyText is the check that accepts every string.
-func AnyText(string) string { return "" }
-
 // CheckCount returns a 413 error if a request has more than limit items. A limit of 0 allows any number.
 func CheckCount(field string, n, limit int) error {
 	if limit == 0 || n <= limit {

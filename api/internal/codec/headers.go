@@ -85,48 +85,43 @@ func EncodeHeaders(headers wire.Headers) (text *string, reason string) {
 	return w.Finish(), ""
 }
 
-// OptionalHeaders is the member headers of a message.
-type OptionalHeaders struct {
-	Text     *string // as it is stored; nil if the member is absent, null or empty
-	Priority *string // the value of wire.PriorityHeader
-	seen     bool
+// Headers is the member headers of a message. Unlike wire.Headers, it keeps their order and refuses a null value.
+type Headers struct {
+	Text     *string  // as it is stored; nil if the member is absent, null or empty
+	Priority *string  // the value of wire.PriorityHeader
+	Ignored  []string // other spellings of that name, which set no priority
 }
 
-// Scan reads the member. Header names are the user's data, so they are taken as they are spelled.
-func (h *OptionalHeaders) Scan(s *Scanner) error {
-	if err := s.Once(&h.seen, "headers"); err != nil {
-		return err
+// decode reads the member. Header names are the user's data, so they are taken as they are spelled.
+func (h *Headers) decode(d *decoder) error {
+	if d.json.PeekKind() == 'n' {
+		return d.json.SkipValue()
 	}
-	if s.Peek() == 'n' {
-		return s.Skip()
-	}
-	if err := s.open('{', "an object of strings"); err != nil {
-		return err
-	}
-	w := HeaderWriter{text: make([]byte, 0, 128)}
-	for s.Peek() != '}' {
-		name, _, err := s.TextOrNull()
+	d.headers.text = slices.Grow(d.headers.text, 128)
+	err := d.sequence('{', '}', "must be an object of strings", func(int) error {
+		name, _, err := d.string()
 		if err != nil {
 			return err
 		}
-		if kind := s.Peek(); kind != '"' && kind != 0 { // 0 is invalid JSON, which the next read reports
-			return s.Bad(NotStrings)
+		if kind := d.json.PeekKind(); kind != '"' && kind != 0 { // 0 is invalid JSON, which the next read reports
+			return reason(NotStrings)
 		}
-		value, _, err := s.TextOrNull()
+		value, _, err := d.string()
 		if err != nil {
 			return err
 		}
-		if reason := w.Add(name, value); reason != "" {
-			return s.Bad(reason)
+		if invalid := d.headers.Add(name, value); invalid != "" {
+			return reason(invalid)
 		}
 		if name == wire.PriorityHeader {
 			h.Priority = new(value)
 		} else if strings.EqualFold(name, wire.PriorityHeader) {
-			s.noteUnknown(name)
+			h.Ignored = AddIgnored(h.Ignored, name)
 		}
-	}
-	h.Text = w.Finish()
-	return s.next()
+		return nil
+	})
+	h.Text = d.headers.Finish()
+	return err
 }
 
 // AreStrings reports whether JSON text is null or an object of strings with distinct names. Decoding it as wire.Headers

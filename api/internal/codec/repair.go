@@ -20,7 +20,7 @@ func RepairAckErrors(body []byte) []byte {
 	decoder := jsontext.NewDecoder(bytes.NewBuffer(body), jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true))
 	for {
 		token, err := decoder.ReadToken()
-		if err != nil { // The Scanner reports syntax errors.
+		if err != nil { // Decode reports syntax errors.
 			break
 		}
 		_, position := decoder.StackIndex(decoder.StackDepth())

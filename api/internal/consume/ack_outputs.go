@@ -18,30 +18,28 @@ const MaxOutput = 64 << 10
 // ackOutput is what a completion says about the result of its job.
 type ackOutput struct {
 	value  string // JSON, or empty
-	seen   bool
-	reason codec.OptionalText
+	reason string
 }
 
 func (o *ackOutput) size() int {
 	if o == nil {
 		return 0
 	}
-	return len(o.value) + len(o.reason.Text)
+	return len(o.value) + len(o.reason)
 }
 
-// scanOutput reads the member output or outputError.
-func (f *ackFields) scanOutput(s *codec.Scanner, name string) (err error) {
-	if f.output == nil {
-		f.output = &ackOutput{}
+// sentOutput is a wire.AckOutputItem whose output keeps its text.
+type sentOutput struct {
+	wire.AckOutputItem
+	Output codec.Raw `json:"output"`
+}
+
+func (r *AckRequest) addWithOutput(at codec.Position, sent *sentOutput) error {
+	var output *ackOutput
+	if sent.Output != "" || sent.OutputError != nil {
+		output = &ackOutput{value: string(sent.Output), reason: codec.Deref(sent.OutputError)}
 	}
-	if name == "outputError" {
-		return f.output.reason.Scan(s, name, codec.AnyText)
-	}
-	if err := s.Once(&f.output.seen, name); err != nil {
-		return err
-	}
-	f.output.value, err = s.Raw()
-	return err
+	return r.add(at, &sent.AckItem, output)
 }
 
 // checkOutputs refuses an output whose lease is not completed by offset.
@@ -71,7 +69,7 @@ func outputsOf(groups []*ackGroup) (outputs []outputArgument) {
 			if item := &g.request.items[at]; item.output.size() > 0 {
 				outputs = append(outputs, outputArgument{
 					Item: i, Partition: g.partition, Group: g.request.group, Lease: g.lease, Offset: item.offset,
-					Output: item.output.value, Error: codec.EscapeNUL(item.output.reason.Text),
+					Output: item.output.value, Error: codec.EscapeNUL(item.output.reason),
 				})
 			}
 		}

@@ -1,6 +1,8 @@
 package consume
 
 import (
+	"cmp"
+	"math"
 	"strconv"
 
 	"github.com/google/uuid"
@@ -64,100 +66,66 @@ type ackGroup struct {
 
 // ParseAck parses the body of a single ack.
 func ParseAck(body []byte) (*AckRequest, error) {
-	s := codec.NewScanner(codec.RepairAckErrors(body))
-	r := &AckRequest{group: ident.QueueMode}
-	var item ackFields
-	var group codec.OptionalText
-	err := s.Document(func(name string) error {
-		if name == "consumerGroup" {
-			return group.Scan(s, name, codec.CheckName)
-		}
-		return item.Scan(s, name)
-	})
-	if err != nil {
+	r := &AckRequest{}
+	var sent wire.AckRequest
+	if err := r.decode(body, &sent, &sent.ConsumerGroup); err != nil {
 		return nil, err
 	}
-	r.Unknown = s.Unknown()
-	r.setGroup(group)
-	r.place(&item)
-	return r, nil
+	return r, r.add(codec.Position{}, &sent.AckItem, nil)
 }
 
 // ParseAckBatch parses the body of a batch ack. It ignores a consumerGroup inside an item.
 func ParseAckBatch(body []byte, maxItems int) (*AckRequest, error) {
-	return parseAcks(body, maxItems, false)
+	r := &AckRequest{}
+	return r, decodeAcks(r, body, maxItems, func(at codec.Position, sent *wire.AckItem) error { return r.add(at, sent, nil) })
 }
 
 // ParseAckOutputs is ParseAckBatch for items that can have outputs.
 func ParseAckOutputs(body []byte, maxItems int) (*AckRequest, error) {
-	r, err := parseAcks(body, maxItems, true)
-	if err != nil {
+	r := &AckRequest{}
+	if err := decodeAcks(r, body, maxItems, r.addWithOutput); err != nil {
 		return nil, err
 	}
 	return r, r.checkOutputs()
 }
 
-func parseAcks(body []byte, maxItems int, withOutputs bool) (*AckRequest, error) {
-	s := codec.NewScanner(codec.RepairAckErrors(body))
-	r := &AckRequest{group: ident.QueueMode}
-	var group codec.OptionalText
-	seen := false
-	err := s.Document(func(name string) error {
-		switch name {
-		case "consumerGroup":
-			return group.Scan(s, name, codec.CheckName)
-		case "acknowledgments":
-			if err := s.Once(&seen, name); err != nil {
-				return err
-			}
-			return s.Array(name, func(i int) error {
-				if err := codec.CheckCount(name, i+1, maxItems); err != nil {
-					return err
-				}
-				var item ackFields
-				err := s.Object(func(name string) error {
-					if withOutputs && (name == "output" || name == "outputError") {
-						return item.scanOutput(s, name)
-					}
-					return item.Scan(s, name)
-				})
-				if err == nil {
-					r.place(&item)
-				}
-				return err
-			})
-		}
-		return s.Ignore(name)
-	})
-	if err == nil && !seen {
-		err = wire.BadField("acknowledgments", "is required")
+func decodeAcks[T any](r *AckRequest, body []byte, maxItems int, add func(codec.Position, *T) error) error {
+	var sent struct {
+		wire.AckBatchRequest
+		Acknowledgments codec.List[T] `json:"acknowledgments"`
 	}
-	if err != nil {
-		return nil, err
+	sent.Acknowledgments = codec.List[T]{Name: "acknowledgments", Max: maxItems, Each: add}
+	sent.Acknowledgments.Reserve = func(n int) { r.items = make([]ackItem, 0, n) }
+	if err := r.decode(body, &sent, &sent.ConsumerGroup); err != nil {
+		return err
 	}
-	r.Unknown = s.Unknown()
-	r.setGroup(group)
-	return r, nil
+	return sent.Acknowledgments.Require()
 }
 
-func (r *AckRequest) setGroup(group codec.OptionalText) {
-	if group.Text != "" {
-		r.group = group.Text
+// decode decodes a body into sent, and takes the request's group from the field of sent that group points to.
+func (r *AckRequest) decode(body []byte, sent any, group **string) (err error) {
+	if r.Unknown, err = codec.Decode(codec.RepairAckErrors(body), sent); err != nil {
+		return err
 	}
+	r.group = cmp.Or(codec.Deref(*group), ident.QueueMode)
+	return codec.Position{}.Check("consumerGroup", *group, codec.CheckName)
 }
 
-// place adds an acknowledgment to its group.
-func (r *AckRequest) place(f *ackFields) {
-	item := ackItem{id: f.ID.Text, status: f.status(), reason: f.Reason(), stack: codec.EscapeNUL(f.stack.Text), offset: noOffset, output: f.output}
-	if f.offset.Present {
-		item.offset = f.offset.N
+// add validates an acknowledgment and adds it to its group.
+func (r *AckRequest) add(at codec.Position, sent *wire.AckItem, output *ackOutput) error {
+	if err := checkAck(at, sent); err != nil {
+		return err
 	}
-	item.retryAfter, item.defaultRetryAfter = delayOf(f.retryAfter), delayOf(f.defaultRetryAfter)
-	if item.retryAfterSeconds = delayOf(f.retryAfterSeconds); item.retryAfterSeconds != noDelay {
+	item := ackItem{
+		id: sent.TransactionID, status: statusOf(sent), reason: codec.AckReason(sent.Error), output: output,
+		stack: codec.EscapeNUL(codec.Deref(sent.Stack)), offset: codec.Clamp(sent.Offset, noOffset, 0, math.MaxInt64),
+		retryAfter: delayOf(sent.RetryAfterMs), defaultRetryAfter: delayOf(sent.DefaultRetryAfterMs),
+	}
+	if item.retryAfterSeconds = delayOf(sent.RetryAfterSeconds); item.retryAfterSeconds != noDelay {
 		item.retryAfter = max(item.retryAfter, 0) // this tells the stored function that the item has a delay of its own
 	}
-	if partition, err := uuid.Parse(f.Partition.Text); err == nil {
-		key := ackKey{partition, f.Lease.Text}
+	if partition, err := uuid.Parse(sent.PartitionID); err == nil {
+		key := ackKey{partition, codec.Deref(sent.LeaseID)}
 		g := r.open[key]
 		if g == nil {
 			g = &ackGroup{ackKey: key, request: r, allCompleted: true, byOffset: key.lease != ""}
@@ -168,12 +136,13 @@ func (r *AckRequest) place(f *ackFields) {
 			r.groups = append(r.groups, g)
 		}
 		g.allCompleted = g.allCompleted && item.status == "completed"
-		g.byOffset, g.upto = g.byOffset && g.allCompleted && f.offset.Present, max(g.upto, f.offset.N)
+		g.byOffset, g.upto = g.byOffset && g.allCompleted && sent.Offset != nil, max(g.upto, item.offset)
 		item.group, item.slot = g, len(g.items)
 		g.items = append(g.items, int32(len(r.items)))
 		g.bytes += len(item.id) + len(codec.Deref(item.reason)) + len(item.stack) + item.output.size() + ident.ItemOverhead
 	}
 	r.items = append(r.items, item)
+	return nil
 }
 
 // failures points to the errors and stack traces that will be sent to the database.

@@ -8,7 +8,6 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"regent.local/regent/api/internal/auth"
-	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/internal/consume"
 	"regent.local/regent/api/wire"
 )
@@ -53,7 +52,7 @@ func (h *ackHandler) ackOne(ctx context.Context, in *ackInput) (*rawReply, error
 	if err != nil {
 		return nil, err
 	}
-	if err := in.checkUnknown(request.Unknown, codec.RequestMembers); err != nil {
+	if err := in.checkIgnored(request.Unknown); err != nil {
 		return nil, err
 	}
 	return h.ack(ctx, request)
@@ -64,7 +63,7 @@ func (h *ackHandler) ackBatch(ctx context.Context, in *ackInput) (*rawReply, err
 	if err != nil {
 		return nil, err
 	}
-	if err := in.checkUnknown(request.Unknown, codec.RequestMembers); err != nil {
+	if err := in.checkIgnored(request.Unknown); err != nil {
 		return nil, err
 	}
 	return h.ack(ctx, request)
@@ -75,7 +74,7 @@ func (h *ackHandler) ackWithOutputs(ctx context.Context, in *ackInput) (*rawRepl
 	if err != nil {
 		return nil, err
 	}
-	if err := in.checkUnknown(request.Unknown, codec.RequestMembers); err != nil {
+	if err := in.checkIgnored(request.Unknown); err != nil {
 		return nil, err
 	}
 	return h.ack(ctx, request)

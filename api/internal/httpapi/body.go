@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"bufio"
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -13,6 +14,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/klauspost/compress/gzip"
 
+	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db/input"
 )
@@ -72,6 +74,8 @@ func (b *decodedBody) open() (err error) {
 	return err
 }
 
+func isBlank(body []byte) bool { return len(bytes.TrimSpace(body)) == 0 }
+
 // memberWarnings is embedded in the input of an operation that reports unknown body members in a header.
 type memberWarnings struct{ response huma.Context }
 
@@ -98,6 +102,22 @@ func (m *memberWarnings) checkUnknown(unknown, known []string) error {
 	}
 	m.warnOf(unknown, known)
 	return nil
+}
+
+// messageMembers are the member names of the requests that carry messages.
+var messageMembers = codec.MemberNames(wire.PushRequest{}, wire.AckRequest{}, wire.AckBatchRequest{}, wire.TransactionRequest{},
+	wire.FetchRequest{}, wire.ChangedRequest{}, wire.ExtendRequest{})
+
+// checkIgnored is checkUnknown for one of those requests. A member of another one, in any spelling, merely has no effect.
+func (m *memberWarnings) checkIgnored(ignored []string) error {
+	var names []string
+	for _, name := range ignored {
+		if documented, misplaced := input.Match(name, messageMembers...); misplaced {
+			name = documented
+		}
+		names = codec.AddIgnored(names, name)
+	}
+	return m.checkUnknown(names, messageMembers)
 }
 
 // refuseName returns the error for a parameter, member or option that must not be ignored.

@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"strconv"
@@ -43,7 +44,7 @@ func (h *changedHandler) register(api *router) {
 }
 
 func (h *changedHandler) partitionsChanged(ctx context.Context, in *changedInput) (*rawReply, error) {
-	args, err := scanChanged(in.RawBody)
+	args, err := parseChanged(in.RawBody)
 	if err != nil {
 		return nil, err
 	}
@@ -109,64 +110,41 @@ func appendPage(out []byte, rows []db.ChangedRow) []byte {
 	return append(codec.AppendOptional(append(out, `],"next":`...), next), '}')
 }
 
-func scanChanged(body []byte) (*db.PartitionsChangedParams, error) {
-	s := codec.NewScanner(body)
+func parseChanged(body []byte) (*db.PartitionsChangedParams, error) {
 	args := &db.PartitionsChangedParams{Queues: []string{}, Sinces: []*string{}, Afters: []*string{}, Limits: []int32{}}
-	seen := false
-	err := s.Document(func(name string) error {
-		if name != "entries" {
-			return s.Skip()
-		}
-		if err := s.Once(&seen, name); err != nil {
-			return err
-		}
-		return s.Array(name, func(index int) error { return scanChangedQuery(s, index, args) })
-	})
-	if err == nil && !seen {
-		err = wire.BadField("entries", "is required")
+	var sent struct {
+		Entries codec.List[wire.ChangedQuery] `json:"entries"`
 	}
-	return args, err
+	sent.Entries.Name = "entries"
+	sent.Entries.Each = func(at codec.Position, query *wire.ChangedQuery) error { return addChangedQuery(args, at, query) }
+	if _, err := codec.Decode(body, &sent); err != nil {
+		return nil, err
+	}
+	return args, sent.Entries.Require()
 }
 
-// scanChangedQuery reads one entry. The stored function validates the cursor, so that a bad one
+// addChangedQuery validates one entry. The stored function validates the cursor, so that a bad one
 // fails only its entry.
-func scanChangedQuery(s *codec.Scanner, index int, args *db.PartitionsChangedParams) error {
-	if index >= maxChangedEntries {
+func addChangedQuery(args *db.PartitionsChangedParams, at codec.Position, sent *wire.ChangedQuery) error {
+	switch err := cmp.Or(at.Check("queue", sent.Queue, codec.CheckName), at.Check("since", sent.Since, checkSince)); {
+	case at.Index >= maxChangedEntries:
 		return wire.BadRequest("bad body: entries has more than 64 elements")
-	}
-	var queue, since, after codec.OptionalText
-	var limit codec.OptionalInteger
-	err := s.Object(func(name string) error {
-		switch name {
-		case "queue":
-			return queue.Scan(s, name, codec.CheckName)
-		case "since":
-			return since.Scan(s, name, checkSince)
-		case "after":
-			return after.Scan(s, name, func(string) string { return "" })
-		case "limit":
-			return limit.Scan(s, name)
-		}
-		return s.Skip()
-	})
-	switch {
 	case err != nil:
 		return err
-	case !queue.Present:
-		return s.Missing("queue")
-	case queue.Text == "":
-		s.At("queue")
-		return s.Bad("must not be empty")
+	case sent.Queue == nil:
+		return at.Bad("queue", "is required")
+	case *sent.Queue == "":
+		return at.Bad("queue", "must not be empty")
 	}
-	if since.Present { // truncate to microseconds; rounding up could skip a write
-		at, _ := timeParam(since.Text).parse("since")
-		since.Text = at.UTC().Format(codec.TimeLayout)
+	if sent.Since != nil { // truncate to microseconds; rounding up could skip a write
+		since, _ := timeParam(*sent.Since).parse("since")
+		*sent.Since = since.UTC().Format(codec.TimeLayout)
 	}
-	if codec.CheckText(after.Text) != "" {
-		after.Text = noCursor
+	if codec.CheckText(codec.Deref(sent.After)) != "" {
+		*sent.After = noCursor
 	}
-	args.Queues, args.Limits = append(args.Queues, queue.Text), append(args.Limits, int32(limit.Clamp(maxChangedLimit, 1, maxChangedLimit)))
-	args.Sinces, args.Afters = append(args.Sinces, since.Pointer()), append(args.Afters, after.Pointer())
+	args.Queues, args.Sinces, args.Afters = append(args.Queues, *sent.Queue), append(args.Sinces, sent.Since), append(args.Afters, sent.After)
+	args.Limits = append(args.Limits, int32(codec.Clamp(sent.Limit, maxChangedLimit, 1, maxChangedLimit)))
 	return nil
 }
 

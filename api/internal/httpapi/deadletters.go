@@ -34,8 +34,8 @@ type deleteDeadLettersInput struct {
 }
 
 type replayInput struct {
-	ID   string `path:"id" doc:"Id of the dead letter." example:"0b9f6a52-7c41-4c1b-9a60-2f1d8f0c5e11"`
-	Body lenientBody[wire.ReplayRequest]
+	ID      string `path:"id" doc:"Id of the dead letter." example:"0b9f6a52-7c41-4c1b-9a60-2f1d8f0c5e11"`
+	RawBody []byte
 }
 
 func (h *deadLetterHandler) register(api *router) {
@@ -59,7 +59,7 @@ func (h *deadLetterHandler) register(api *router) {
 			"letter. Only the group that failed receives the new message, unless allGroups is true or it goes to another queue. Its header " +
 			"regent-original-transaction-id has the former transactionId. If the partition already has that transactionId, the dead letter " +
 			"is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.",
-		RequestBody: optionalBody("Where to, when not where it came from.", map[string]any{"queue": "orders-repair"}),
+		RequestBody: optionalBody[wire.ReplayRequest](api, "Where to, when not where it came from.", map[string]any{"queue": "orders-repair"}),
 		Responses:   replayResponses[wire.MissingDeadLetter](api),
 	}, h.replayDeadLetter)
 	documentReplayFailures(api, api.OpenAPI().Paths["/api/v1/dlq/{id}/replay"].Post)
@@ -111,7 +111,7 @@ func (h *deadLetterHandler) deleteDeadLetters(ctx context.Context, in *deleteDea
 }
 
 func (h *deadLetterHandler) replayDeadLetter(ctx context.Context, in *replayInput) (*statusReply, error) {
-	request, invalid := readReplay(in.Body)
+	request, invalid := readReplay(in.RawBody)
 	if invalid = cmp.Or(invalid, request.Check()); invalid != nil {
 		return nil, invalid
 	}

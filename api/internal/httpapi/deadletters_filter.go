@@ -78,8 +78,8 @@ func (l *letterQuery) cursorAfter(failedAt time.Time, id uuid.UUID) string {
 // because ignoring it would affect more than intended.
 func checkMembers[T any](raw []byte) *wire.Error {
 	var members map[string]any
-	if err := readJSON(raw, &members); err != nil {
-		return wire.BadRequest("bad body: " + reasonOf(err))
+	if invalid := codec.Unmarshal(raw, &members); invalid != nil {
+		return invalid
 	}
 	known := slices.Sorted(maps.Keys(fieldDocs[T]()))
 	for _, name := range slices.Sorted(maps.Keys(members)) {

@@ -108,8 +108,11 @@ func (h *replayer) replayed(ctx context.Context, row *db.ReplayRow) *statusReply
 }
 
 // readReplay validates the optional body of a replay.
-func readReplay(body lenientBody[wire.ReplayRequest]) (in wire.ReplayRequest, invalid *wire.Error) {
-	if in, invalid = body.get(); invalid != nil {
+func readReplay(body []byte) (in wire.ReplayRequest, invalid *wire.Error) {
+	if len(body) == 0 {
+		return in, nil
+	}
+	if invalid = codec.Unmarshal(body, &in); invalid != nil {
 		return in, invalid
 	}
 	if in.Queue != nil {

@@ -68,7 +68,7 @@ func describe(cause error) (text, field string) {
 		return wire.Clip(cause.Error(), 200), ""
 	}
 	detail := detailer.ErrorDetail()
-	reason := wire.Clip(strings.TrimPrefix(withoutExponent(detail.Message), "jsontext: "), 200)
+	reason := wire.Clip(strings.TrimPrefix(withoutExponent(detail.Message), "bad body: "), 200)
 	if detail.Location == "body" || detail.Location == "" {
 		return "bad body: " + reason, ""
 	}

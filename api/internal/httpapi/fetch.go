@@ -3,6 +3,8 @@ package httpapi
 import (
 	"cmp"
 	"context"
+	"encoding/json/jsontext"
+	"errors"
 	"net/http"
 	"strconv"
 	"time"
@@ -57,7 +59,7 @@ func (h *fetchHandler) register(api *router) {
 }
 
 func (h *fetchHandler) fetch(ctx context.Context, in *fetchInput) (*rawReply, error) {
-	r, err := scanFetch(in.RawBody)
+	r, err := parseFetch(in.RawBody)
 	if err != nil {
 		return nil, err
 	}
@@ -178,71 +180,56 @@ func appendRecords(out []byte, row *db.FetchRowV2, comma bool) []byte {
 	return out
 }
 
-func scanFetch(body []byte) (*fetchRequest, error) {
-	s := codec.NewScanner(body)
-	r := &fetchRequest{minBytes: 1, args: db.FetchV2Params{Queues: []string{}, Partitions: []*string{}, Offsets: []int64{}, MaxBytes: []int32{}}}
-	var entries bool
-	var wait, least codec.OptionalInteger
-	err := s.Document(func(name string) error {
-		switch name {
-		case "entries":
-			if err := s.Once(&entries, name); err != nil {
-				return err
-			}
-			return s.Array(name, func(index int) error { return r.scanEntry(s, index) })
-		case "maxWaitMs":
-			return wait.Scan(s, name)
-		case "minBytes":
-			return least.Scan(s, name)
-		}
-		return s.Skip()
-	})
-	if err == nil && !entries {
-		err = wire.BadField("entries", "is required")
-	}
-	if err != nil {
-		return nil, err
-	}
-	r.wait = time.Duration(wait.Clamp(0, 0, int64(maxFetchWait/time.Millisecond))) * time.Millisecond
-	r.minBytes = least.Clamp(1, 0, 1<<62)
-	if r.minBytes == 0 {
-		r.wait = 0
-	}
-	return r, nil
+// sentFetchEntry is a wire.FetchEntry whose partition may also be a number.
+type sentFetchEntry struct {
+	wire.FetchEntry
+	Partition *nameOrNumber `json:"partition"`
 }
 
-func (r *fetchRequest) scanEntry(s *codec.Scanner, index int) error {
-	if index >= maxFetchEntries {
-		return wire.BadRequest("bad body: entries has more than 1024 elements")
+type nameOrNumber string
+
+// UnmarshalJSONFrom keeps a number as text, and leaves any other value to the rules for strings.
+func (n *nameOrNumber) UnmarshalJSONFrom(decoder *jsontext.Decoder) error {
+	if decoder.PeekKind() != '0' {
+		return errors.ErrUnsupported
 	}
-	var queue, partition codec.OptionalText
-	var offset, size codec.OptionalInteger
-	err := s.Object(func(name string) error {
-		switch name {
-		case "queue":
-			return queue.Scan(s, name, codec.CheckName)
-		case "partition":
-			return partition.ScanTextOrNumber(s, name, codec.CheckName)
-		case "offset":
-			return offset.Scan(s, name)
-		case "maxBytes":
-			return size.Scan(s, name)
-		}
-		return s.Skip()
-	})
-	switch {
+	number, err := decoder.ReadValue()
+	*n = nameOrNumber(number)
+	return err
+}
+
+func parseFetch(body []byte) (*fetchRequest, error) {
+	r := &fetchRequest{args: db.FetchV2Params{Queues: []string{}, Partitions: []*string{}, Offsets: []int64{}, MaxBytes: []int32{}}}
+	var sent struct {
+		wire.FetchRequest
+		Entries codec.List[sentFetchEntry] `json:"entries"`
+	}
+	sent.Entries = codec.List[sentFetchEntry]{Name: "entries", Each: r.addEntry}
+	if _, err := codec.Decode(body, &sent); err != nil {
+		return nil, err
+	}
+	if r.minBytes = codec.Clamp(sent.MinBytes, 1, 0, 1<<62); r.minBytes > 0 {
+		r.wait = time.Duration(codec.Clamp(sent.MaxWaitMs, 0, 0, maxFetchWait.Milliseconds())) * time.Millisecond
+	}
+	return r, sent.Entries.Require()
+}
+
+func (r *fetchRequest) addEntry(at codec.Position, sent *sentFetchEntry) error {
+	partition := (*string)(sent.Partition)
+	switch err := cmp.Or(at.Check("queue", sent.Queue, codec.CheckName), at.Check("partition", partition, codec.CheckName)); {
+	case at.Index >= maxFetchEntries:
+		return wire.BadRequest("bad body: entries has more than 1024 elements")
 	case err != nil:
 		return err
-	case !queue.Present:
-		return s.Missing("queue")
-	case !offset.Present:
-		return s.Missing("offset")
-	case offset.N < 0:
-		s.At("offset")
-		return s.Bad("must not be negative")
+	case sent.Queue == nil:
+		return at.Bad("queue", "is required")
+	case sent.Offset == nil:
+		return at.Bad("offset", "is required")
+	case *sent.Offset < 0:
+		return at.Bad("offset", "must not be negative")
 	}
-	r.args.Queues, r.args.Partitions = append(r.args.Queues, queue.Text), append(r.args.Partitions, partition.Pointer())
-	r.args.Offsets = append(r.args.Offsets, offset.N)
-	r.args.MaxBytes = append(r.args.MaxBytes, int32(size.Clamp(fetchBytes, 1, maxFetchBytes)))
+	r.args.Queues, r.args.Partitions = append(r.args.Queues, *sent.Queue), append(r.args.Partitions, partition)
+	r.args.Offsets = append(r.args.Offsets, *sent.Offset)
+	r.args.MaxBytes = append(r.args.MaxBytes, int32(codec.Clamp(sent.MaxBytes, fetchBytes, 1, maxFetchBytes)))
 	return nil
 }

@@ -38,26 +38,21 @@ type laggingInput struct {
 	MaxPartitions int32    `query:"maxPartitions" minimum:"1" doc:"In a queue with more partitions, examine only this many of those with pending messages." example:"1000"`
 }
 
-// subscriptionRequest is a wire.SubscriptionRequest. It is an alias, because a name would change the text of errors.
-type subscriptionRequest = struct {
-	SubscriptionTimestamp *string `json:"subscriptionTimestamp"`
-}
-
 type subscriptionInput struct {
-	Group string `path:"group" doc:"Name of the consumer group, percent-encoded." example:"billing"`
-	Body  lenientBody[subscriptionRequest]
+	Group   string `path:"group" doc:"Name of the consumer group, percent-encoded." example:"billing"`
+	RawBody []byte
 }
 
 type seekInput struct {
-	Group string `path:"group" doc:"Name of the consumer group, percent-encoded." example:"billing"`
-	Queue string `path:"queue" doc:"Name of the queue, percent-encoded." example:"orders"`
-	Body  lenientBody[wire.SeekRequest]
+	Group   string `path:"group" doc:"Name of the consumer group, percent-encoded." example:"billing"`
+	Queue   string `path:"queue" doc:"Name of the queue, percent-encoded." example:"orders"`
+	RawBody []byte
 }
 
 type seekPartitionInput struct {
 	Group     string `path:"group" doc:"Name of the consumer group, percent-encoded." example:"billing"`
 	Queue     string `path:"queue" doc:"Name of the queue, percent-encoded." example:"orders"`
-	Body      lenientBody[wire.SeekRequest]
+	RawBody   []byte
 	Partition string `path:"partition" doc:"Name of the partition, percent-encoded." example:"customer-17"`
 }
 
@@ -105,7 +100,7 @@ func (h *groupHandler) register(api *router) {
 		Summary: "Move a group on all partitions of a queue, to the end or to a time",
 		Description: "Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are rejected. " +
 			"A seek that repeats finished jobs of a task leaves the earlier ones alone if they have started.",
-		RequestBody: requiredBody("Where to.", seekExample()),
+		RequestBody: jsonBody[wire.SeekRequest](api, "Where to.", seekExample()),
 		Errors:      []int{http.StatusNotFound, http.StatusConflict},
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.SeekResponse](api, "What was moved.",
 			wire.SeekResponse{Success: true, ConsumerGroup: "billing", QueueName: "orders", TargetTimestamp: exampleTime(), PartitionsUpdated: 8, Skipped: new(int64(310))})},
@@ -114,7 +109,7 @@ func (h *groupHandler) register(api *router) {
 		OperationID: "seek-partition", Method: http.MethodPost, Path: root + "/{group}/queues/{queue}/partitions/{partition}/seek", Tags: []string{"groups"},
 		Summary:     "Move a group on one partition, to the end, a time or an offset",
 		Description: "Without a body, moves the group to the end.",
-		RequestBody: optionalBody("Where to.", seekExample()),
+		RequestBody: optionalBody[wire.SeekRequest](api, "Where to.", seekExample()),
 		Errors:      []int{http.StatusNotFound, http.StatusConflict},
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.SeekPartitionResponse](api, "What was moved.", nil)},
 	}, h.seekPartition)
@@ -169,17 +164,17 @@ func (h *groupHandler) updateSubscription(ctx context.Context, in *subscriptionI
 	if invalid := checkName("consumerGroup", in.Group); invalid != nil {
 		return nil, invalid
 	}
-	body, invalid := in.Body.get()
-	if invalid != nil {
+	var body wire.SubscriptionRequest
+	if invalid := codec.Unmarshal(in.RawBody, &body); invalid != nil {
 		return nil, invalid
 	}
-	if body.SubscriptionTimestamp == nil || *body.SubscriptionTimestamp == "" {
+	if body.SubscriptionTimestamp == "" {
 		return nil, wire.BadField("subscriptionTimestamp", "is required")
 	}
-	if reason := codec.CheckText(*body.SubscriptionTimestamp); reason != "" {
+	if reason := codec.CheckText(body.SubscriptionTimestamp); reason != "" {
 		return nil, wire.BadField("subscriptionTimestamp", reason)
 	}
-	args := db.UpdateSubscriptionParams{ConsumerGroup: in.Group, Since: readPosition(*body.SubscriptionTimestamp), TenantID: auth.Tenant(ctx)}
+	args := db.UpdateSubscriptionParams{ConsumerGroup: in.Group, Since: readPosition(body.SubscriptionTimestamp), TenantID: auth.Tenant(ctx)}
 	return h.callJSON(ctx, "subscription", func(ctx context.Context, q db.Querier) ([]byte, error) {
 		return q.UpdateSubscription(ctx, args)
 	})
@@ -193,10 +188,10 @@ func (h *groupHandler) seekPartition(ctx context.Context, in *seekPartitionInput
 	if invalid := checkName("partition", in.Partition); invalid != nil {
 		return nil, invalid
 	}
-	if !in.Body.given {
-		in.Body = lenientBody[wire.SeekRequest]{value: wire.SeekRequest{ToEnd: new(true)}, given: true}
+	if isBlank(in.RawBody) {
+		in.RawBody = []byte(`{"toEnd":true}`)
 	}
-	return h.seek(ctx, &seekInput{Group: in.Group, Queue: in.Queue, Body: in.Body}, &in.Partition)
+	return h.seek(ctx, &seekInput{Group: in.Group, Queue: in.Queue, RawBody: in.RawBody}, &in.Partition)
 }
 
 // seekFailure is the 404 response of a seek.
@@ -215,7 +210,7 @@ func (h *groupHandler) seek(ctx context.Context, in *seekInput, partition *strin
 			return nil, invalid
 		}
 	}
-	args, invalid := readSeek(in.Body)
+	args, invalid := readSeek(in.RawBody)
 	if invalid != nil {
 		return nil, invalid
 	}
@@ -241,9 +236,9 @@ func (h *groupHandler) seek(ctx context.Context, in *seekInput, partition *strin
 	return nil, err
 }
 
-func readSeek(sent lenientBody[wire.SeekRequest]) (args db.SeekGroupInStepsParams, invalid *wire.Error) {
-	body, malformed := sent.get()
-	if sent.given && malformed != nil {
+func readSeek(sent []byte) (args db.SeekGroupInStepsParams, invalid *wire.Error) {
+	var body wire.SeekRequest
+	if malformed := codec.Unmarshal(sent, &body); malformed != nil && !isBlank(sent) {
 		return args, malformed
 	}
 	args.ToEnd = body.ToEnd != nil && *body.ToEnd

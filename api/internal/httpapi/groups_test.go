@@ -136,7 +136,7 @@ func TestSeekMovesCursorsOfAQueueOrPartition(t *testing.T) {
 			require.Equal(t, "Must specify toEnd=true or a timestamp", e.Failure(t).Text, body)
 		}
 	}
-	for body, field := range map[string]string{`{"timestamp":"whenever"}`: "timestamp", `{"timestamp":"infinity"}`: "timestamp", `{"timestamp":"2020-01-01\u0000"}`: "timestamp", `{"toEnd":"yes"}`: "", `{`: "", `[]`: ""} {
+	for body, field := range map[string]string{`{"timestamp":"whenever"}`: "timestamp", `{"timestamp":"infinity"}`: "timestamp", `{"timestamp":"2020-01-01\u0000"}`: "timestamp", `{"toEnd":"yes"}`: "toEnd", `{`: "", `[]`: ""} {
 		e := ts.Post(seekQ, body)
 		require.Equal(t, 400, e.Status, body)
 		require.Equal(t, field, e.Failure(t).Invalid, body)
@@ -215,7 +215,7 @@ func TestGroupsAreResubscribedAndDeleted(t *testing.T) {
 	ts := apitest.NewServer(t)
 	const sub, group = "/api/v1/consumer-groups/g/subscription", "/api/v1/consumer-groups/g"
 	for body, field := range map[string]string{`{}`: "subscriptionTimestamp", `{"subscriptionTimestamp":""}`: "subscriptionTimestamp", `{"subscriptionTimestamp":null}`: "subscriptionTimestamp",
-		`{"subscriptionTimestamp":"soon"}`: "subscriptionTimestamp", `{"subscriptionTimestamp":5}`: "", `nonsense`: ""} {
+		`{"subscriptionTimestamp":"soon"}`: "subscriptionTimestamp", `{"subscriptionTimestamp":5}`: "subscriptionTimestamp", `nonsense`: ""} {
 		e := ts.Post(sub, body)
 		require.Equal(t, 400, e.Status, body)
 		require.Equal(t, field, e.Failure(t).Invalid, body)

@@ -12,7 +12,6 @@ package httpapi
 
 import (
 	"encoding/json"
-	jsonv2 "encoding/json/v2"
 	"io"
 	"log/slog"
 	"net/http"
@@ -195,9 +194,4 @@ func writeJSON(w io.Writer, value any) error {
 	encoder := json.NewEncoder(w)
 	encoder.SetEscapeHTML(false)
 	return encoder.Encode(value)
-}
-
-// readJSON matches names in any spelling, and rejects duplicate names and invalid UTF-8.
-func readJSON(data []byte, into any) error {
-	return jsonv2.Unmarshal(data, into, jsonv2.MatchCaseInsensitiveNames(true))
 }

@@ -8,6 +8,8 @@ import (
 	"maps"
 	"net/url"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/danielgtaylor/huma/v2"
 
@@ -166,4 +168,18 @@ func (w *bodyWalk) member(schema *huma.Schema) (string, error) {
 		}
 	}
 	return "", codec.CheckCount(fieldAt(w.decoder.StackPointer().Parent()), len(w.examined), codec.MaxMembers)
+}
+
+// fieldAt converts a JSON pointer to a field name such as state_ops[2].key.
+func fieldAt(pointer jsontext.Pointer) string {
+	var field strings.Builder
+	field.WriteString("body")
+	for token := range pointer.Tokens() {
+		if _, err := strconv.Atoi(token); err == nil {
+			field.WriteString("[" + token + "]")
+		} else {
+			field.WriteString("." + token)
+		}
+	}
+	return wire.Clip(strings.TrimPrefix(field.String(), "body."), 100)
 }

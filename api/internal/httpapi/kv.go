@@ -28,7 +28,7 @@ type kvBodyInput struct {
 }
 
 type kvListInput struct {
-	Body lenientBody[wire.KVListRequest]
+	RawBody []byte
 }
 
 // KVPath names a key in a path. It is exported because Huma ignores unexported embedded structs.
@@ -95,7 +95,7 @@ func (h *kvHandler) register(api *router) {
 		OperationID: "list-kv", Method: http.MethodPost, Path: "/api/v1/resources/kv/list", Tags: []string{"kv"},
 		Summary:     "List the keys of a namespace",
 		Description: "Returns one page, in byte order. A page of large values may have fewer keys than limit.",
-		RequestBody: requiredBody("The keys to list.", wire.KVListRequest{Namespace: "carts", Prefix: "customer-"}),
+		RequestBody: jsonBody[wire.KVListRequest](api, "The keys to list.", wire.KVListRequest{Namespace: "carts", Prefix: "customer-"}),
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.KVPage](api, "The page.", json.RawMessage(
 			`{"rows":[{`+exampleKVEntry+`,"expired":false}],"truncated":false,"nextAfter":null,"bytes":12}`))},
 	}, h.list)
@@ -156,17 +156,18 @@ func (h *kvHandler) get(ctx context.Context, in *KVPath) (*kvValueReply, error) 
 	}
 	reply := &kvValueReply{ContentType: raw.ContentType, Body: raw.Body}
 	var result struct{ Version int64 }
-	if err = readJSON(raw.Body, &result); result.Version != 0 {
+	if err = json.Unmarshal(raw.Body, &result); result.Version != 0 {
 		reply.ETag = fmt.Sprintf(`"%d"`, result.Version)
 	}
 	return reply, err
 }
 
 func (h *kvHandler) list(ctx context.Context, in *kvListInput) (*rawReply, error) {
-	if in.Body.err != nil {
-		return nil, kv.BadBody(in.Body.err)
+	var request wire.KVListRequest
+	if err := kv.Unmarshal(in.RawBody, &request); err != nil {
+		return nil, err
 	}
-	page, err := h.store.List(ctx, auth.Tenant(ctx), in.Body.value)
+	page, err := h.store.List(ctx, auth.Tenant(ctx), request)
 	return &rawReply{ContentType: "application/json", Body: page}, err
 }
 

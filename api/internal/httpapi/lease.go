@@ -34,7 +34,7 @@ type extendInput struct {
 }
 
 func (h *leaseHandler) register(api *router) {
-	body := jsonBody[wire.ExtendRequest](api, "How far. Anything that is not understood is 60 seconds.", map[string]any{"seconds": 120})
+	body := optionalBody[wire.ExtendRequest](api, "How far. Anything that is not understood is 60 seconds.", map[string]any{"seconds": 120})
 	end := "2025-01-31T12:02:00.000000Z"
 	route(api, auth.ReadWrite, huma.Operation{
 		OperationID: "extend-lease", Method: http.MethodPost, Path: "/api/v1/lease/{leaseId}/extend", Tags: []string{"messages"},
@@ -43,7 +43,6 @@ func (h *leaseHandler) register(api *router) {
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.ExtendResponse](api, "What was extended.", map[string]any{
 			"leaseId": "01890a5d-ac96-7000-8000-7d9f3b1e4a52", "success": true, "renewed": 1, "newExpiresAt": end, "expiresAt": end, "lease_expires_at": end})},
 	}, h.extendLease)
-	body.Required = false // an empty body is as good as any
 	route(api, auth.ReadWrite, huma.Operation{
 		OperationID: "extend-leases", Method: http.MethodPost, Path: "/api/v1/leases/extend", Tags: []string{"messages"},
 		Summary: "Extend several leases", Description: "Returns a result for each lease, in request order. It is safe to retry.",
@@ -101,32 +100,36 @@ func (h *leaseHandler) extendLease(ctx context.Context, in *extendInput) (*rawRe
 // seconds returns the requested length. Queen MQ clients rely on an extension never being rejected, so a body that
 // cannot be read gets the default and a warning.
 func (in *extendInput) seconds() int32 {
-	if len(bytes.TrimSpace(in.RawBody)) == 0 {
+	if isBlank(in.RawBody) {
 		return defaultExtension
 	}
-	s, seconds := codec.NewScanner(in.RawBody), int32(defaultExtension)
-	err := s.Document(func(name string) error {
-		if name != "seconds" {
-			return s.Ignore(name)
-		}
-		text, err := s.Raw()
-		if err != nil || text == "null" {
-			return err
-		}
-		number := jsontext.Value(strings.Trim(text, `"`))
-		if number.Kind() != '0' || !number.IsValid() {
-			return wire.BadField(name, "must be a number")
-		}
-		n, _ := strconv.ParseFloat(strings.TrimSpace(string(number)), 64) // a number out of range becomes an infinity
-		seconds = int32(min(max(math.Ceil(n), 1), math.MaxInt32))
-		return nil
-	})
+	sent := struct {
+		Seconds lenientSeconds `json:"seconds" repeatable:"true"`
+	}{defaultExtension}
+	ignored, err := codec.Decode(in.RawBody, &sent)
 	if err != nil {
 		in.response.AppendHeader(warningHeader, fmt.Sprintf("%v; the lease is extended by %d seconds", err, defaultExtension))
 		return defaultExtension
 	}
-	in.warnOf(s.Unknown(), []string{"seconds"})
-	return seconds
+	in.warnOf(ignored, []string{"seconds"})
+	return int32(sent.Seconds)
+}
+
+// lenientSeconds is any number, also in quotes, rounded up and limited to the lengths that a lease can have.
+type lenientSeconds int32
+
+// UnmarshalJSON leaves the value unchanged for null.
+func (s *lenientSeconds) UnmarshalJSON(value []byte) error {
+	if string(value) == "null" {
+		return nil
+	}
+	number := jsontext.Value(bytes.Trim(value, `"`))
+	if number.Kind() != '0' || !number.IsValid() {
+		return wire.BadField("seconds", "must be a number")
+	}
+	n, _ := strconv.ParseFloat(strings.TrimSpace(string(number)), 64) // a number out of range becomes an infinity
+	*s = lenientSeconds(min(max(math.Ceil(n), 1), math.MaxInt32))
+	return nil
 }
 
 func renderExtension(lease string, row db.LeaseRow) []byte {

@@ -100,3 +100,40 @@ func TestLookalikesOfKnownMembersAreRefused(t *testing.T) {
 	require.Equal(t, 1, ts.QueryInt(`SELECT count(*) FROM queen.queues`))
 	require.Equal(t, -1, ts.QueryInt(`SELECT committed FROM queen.log_consumers`))
 }
+
+// Every request that carries messages has the same rules for its member names.
+func TestRepeatedAndMisplacedMembers(t *testing.T) {
+	t.Parallel()
+	s, _ := apitest.NewStream(t)
+	cycle := `{"query_id":"` + s.QueryID + `","partition_id":"` + s.PartitionID + `",`
+	for _, c := range []struct {
+		method, path, body string
+		status             int
+		warning            string
+	}{
+		{"POST", "/api/v1/transaction", `{"operations":[{"type":"push","queue":"q","partition-":"p","partition":"p"}]}`, 200, ""},
+		{"POST", "/api/v1/transaction", `{"operations":[{"type":"push","queue":"q","partition-":"p","partition":"r"}]}`, 400, ""},
+		{"POST", "/api/v1/fetch", `{"entries":[{"queue":"q","partition":3,"Partition":3,"offset":0}]}`, 200, ""},
+		{"PUT", "/api/v1/schedules/q/n", `{"cron":"@daily","payload":1,"catch_up":"all","catchUp":"all"}`, 200, ""},
+		{"POST", "/streams/v1/cycle", cycle + `"consumer_group":"g","consumerGroup":"g"}`, 200, ""},
+		{"POST", "/streams/v1/cycle", cycle + `"consumer_group":"g","consumerGroup":"h"}`, 400, ""},
+		{"POST", "/streams/v1/cycle", cycle + `"state_ops":[{"type":"delete","key ":"k","headers":1}]}`, 200, ""},
+		{"POST", "/streams/v1/cycle", cycle + `"push_items":[null,{"queue":null},{"queue":"q","consumerGroup":"g"}]}`, 200, ""},
+		{"POST", "/streams/v1/cycle", cycle + `"lease_id":"l"}`, 400, ""},
+		{"POST", "/api/v1/ack", `{"trace_id":1,"leaseId":"l","leaseId":"l"}`, 400, ""},
+		{"POST", "/api/v1/ack", `{"consumer_group":"","consumerGroup":null}`, 200, ""},
+		{"POST", "/api/v1/transaction", `{"operations":[{"type":"push","TYPE":"push","queue":"q"}]}`, 200, ""},
+		{"POST", "/api/v1/transaction", `{"operations":[{"type":"push","TYPE":"ack","queue":"q"}]}`, 400, ""},
+		{"POST", "/api/v1/ack", `{"type":"ack"}`, 200, `member "type" has no effect here`},
+		{"POST", "/api/v1/ack/batch", `{"acknowledgments":[{"consumer_group":"g"}]}`, 200, `member "consumerGroup" has no effect here`},
+		{"POST", "/api/v1/push", `{"items":[{"queue":"q","payload":1,"x":1,"x":2}]}`, 201, `unknown member "x"`},
+		{"POST", "/api/v1/lease/l/extend", `{"seconds":9,"seconds":null}`, 200, ""},
+		{"POST", "/api/v1/lease/l/extend", `{"lease_id":"l"}`, 200, `unknown member "lease_id"`},
+		{"POST", "/api/v1/ack/outputs", `{"acknowledgments":[{"output":1},{"outputError":"e"}]}`, 200, ""},
+		{"POST", "/api/v1/ack/outputs", `{"acknowledgments":[{"output_error":1}]}`, 400, ""},
+		{"POST", "/api/v1/ack/outputs", `{"acknowledgments":[{"output":1,"Output":1}]}`, 400, ""},
+	} {
+		r := s.Send(c.method, c.path, c.body)
+		assert.Equal(t, []any{c.status, c.warning}, []any{r.Status, r.Header.Get("Regent-Warning")}, "%s: %s", c.body, r.Body)
+	}
+}

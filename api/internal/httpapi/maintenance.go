@@ -7,6 +7,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"regent.local/regent/api/internal/auth"
+	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/internal/pause"
 	"regent.local/regent/api/internal/produce"
 	"regent.local/regent/api/internal/spool"
@@ -20,13 +21,8 @@ type maintenanceHandler struct {
 	producer *produce.Producer
 }
 
-// switchRequest is a wire.Switch that tells absent from false.
-type switchRequest struct {
-	Enabled *bool `json:"enabled"`
-}
-
 type switchInput struct {
-	Body lenientBody[switchRequest]
+	RawBody []byte
 }
 
 type maintenanceReply struct{ Body wire.MaintenanceStatus }
@@ -121,10 +117,13 @@ func (h *maintenanceHandler) getSharedState(context.Context, *struct{}) (*shared
 }
 
 func (in *switchInput) enabled() (bool, error) {
-	if in.Body.err != nil || in.Body.value.Enabled == nil {
+	var sent struct {
+		Enabled *bool `json:"enabled"` // unlike wire.Switch, it tells absent from false
+	}
+	if codec.Unmarshal(in.RawBody, &sent) != nil || sent.Enabled == nil {
 		e := wire.BadRequest("enabled (boolean) is required")
 		e.Invalid = "enabled"
 		return false, e
 	}
-	return *in.Body.value.Enabled, nil
+	return *sent.Enabled, nil
 }

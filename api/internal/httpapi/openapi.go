@@ -62,16 +62,14 @@ func requiredBody(description string, example any) *huma.RequestBody {
 	return &huma.RequestBody{Description: description, Required: true, Content: map[string]*huma.MediaType{"application/json": {Example: example}}}
 }
 
-// optionalBody is requiredBody for a body that may be empty.
-func optionalBody(description string, example any) *huma.RequestBody {
-	body := requiredBody(description, example)
-	body.Required = false
-	return body
-}
-
 // jsonBody documents a request body as a T, for an input that has no Body of that type.
 func jsonBody[T any](api huma.API, description string, example any) *huma.RequestBody {
 	return &huma.RequestBody{Description: description, Required: true, Content: jsonContent[T](api, example)}
+}
+
+// optionalBody is jsonBody for a body that may be empty.
+func optionalBody[T any](api huma.API, description string, example any) *huma.RequestBody {
+	return &huma.RequestBody{Description: description, Content: jsonContent[T](api, example)}
 }
 
 func jsonContent[T any](api huma.API, example any) map[string]*huma.MediaType {

@@ -64,10 +64,3 @@ func text(raw jsontext.Value) string {
 	decoded, _ := jsontext.AppendUnquote(nil, raw)
 	return string(decoded)
 }
-
-func reasonOf(err error) string {
-	if err == nil {
-		return "it must be a JSON object"
-	}
-	return wire.Clip(strings.TrimPrefix(err.Error(), "jsontext: "), 200)
-}

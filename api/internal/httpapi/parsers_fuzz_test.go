@@ -38,13 +38,13 @@ func requireJSON(t *testing.T, body []byte) {
 	require.True(t, jsontext.Value(body).IsValid(jsontext.AllowDuplicateNames(true)))
 }
 
-func FuzzScanFetch(f *testing.F) {
+func FuzzParseFetch(f *testing.F) {
 	for _, seed := range []string{`{"entries":[{"queue":"q","partition":null,"offset":0,"maxBytes":1}],"maxWaitMs":5,"minBytes":0}`,
 		`{"entries":[{"queue":"q","offset":-1}]}`, `{"entries":[{"queue":"q","offset":1e3}]}`, `{"entries":{}}`, `{"maxWaitMs":99999999999999999999}`} {
 		f.Add([]byte(seed))
 	}
 	f.Fuzz(func(t *testing.T, body []byte) {
-		got, err := scanFetch(append([]byte(nil), body...))
+		got, err := parseFetch(append([]byte(nil), body...))
 		if rejected(t, err) {
 			return
 		}
@@ -60,13 +60,13 @@ func FuzzScanFetch(f *testing.F) {
 	})
 }
 
-func FuzzScanChanged(f *testing.F) {
+func FuzzParseChanged(f *testing.F) {
 	for _, seed := range []string{`{"entries":[{"queue":"q","since":"2026-07-30T09:00:00.123456789Z","after":"x","limit":10}]}`,
 		`{"entries":[{"queue":"q","since":"0000-12-31T23:00:00-02:00"}]}`, `{"entries":[{"queue":""}]}`, `{"entries":[{"queue":"q","after":"\u0000"}]}`, `[]`} {
 		f.Add([]byte(seed))
 	}
 	f.Fuzz(func(t *testing.T, body []byte) {
-		got, err := scanChanged(append([]byte(nil), body...))
+		got, err := parseChanged(append([]byte(nil), body...))
 		if rejected(t, err) {
 			return
 		}
@@ -106,11 +106,6 @@ func FuzzReadPopQuery(f *testing.F) {
 	})
 }
 
-func decoded[T any](text []byte) (body lenientBody[T]) {
-	body.decode(bytes.Clone(text))
-	return body
-}
-
 // FuzzReadBodies feeds the readers of small bodies, which all must take any bytes.
 func FuzzReadBodies(f *testing.F) {
 	for _, seed := range []string{
@@ -128,12 +123,12 @@ func FuzzReadBodies(f *testing.F) {
 			require.Equal(t, "", codec.CheckName(args.Queue))
 			require.True(t, jsontext.Value(args.Options).IsValid())
 		}
-		if args, invalid := readSeek(decoded[wire.SeekRequest](body)); invalid != nil {
+		if args, invalid := readSeek(body); invalid != nil {
 			rejected(t, invalid)
 		} else {
 			require.True(t, args.ToEnd || args.AtOffset != nil || codec.CheckText(*args.Since) == "")
 		}
-		if request, invalid := readReplay(decoded[wire.ReplayRequest](body)); invalid != nil {
+		if request, invalid := readReplay(body); invalid != nil {
 			rejected(t, invalid)
 		} else {
 			require.Equal(t, "", codec.CheckName(codec.Deref(request.Queue))+codec.CheckName(codec.Deref(request.Partition)))
@@ -149,7 +144,7 @@ func FuzzReadBodies(f *testing.F) {
 		extend := extendInput{RawBody: bytes.Clone(body)}
 		extend.Resolve(humatest.NewContext(nil, httptest.NewRequest(http.MethodPost, "/", nil), httptest.NewRecorder()))
 		require.Positive(t, extend.seconds())
-		_, err := (&switchInput{Body: decoded[switchRequest](body)}).enabled()
+		_, err := (&switchInput{RawBody: body}).enabled()
 		rejected(t, err)
 		if at, invalid := timeParam(body).parse("from"); invalid != nil {
 			rejected(t, invalid)

@@ -8,7 +8,6 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"regent.local/regent/api/internal/auth"
-	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/internal/produce"
 	"regent.local/regent/api/wire"
 )
@@ -48,7 +47,7 @@ func (h *pushHandler) push(ctx context.Context, in *pushInput) (*statusReply, er
 	if err != nil {
 		return nil, err
 	}
-	if err := in.checkUnknown(request.Unknown, codec.RequestMembers); err != nil {
+	if err := in.checkIgnored(request.Unknown); err != nil {
 		return nil, err
 	}
 	request.MayChangeLimits = auth.Allows(ctx, auth.Admin)

@@ -68,8 +68,10 @@ func takeUnknownOptions(args *db.ConfigureQueueParams) (unknown []string, err er
 // the mode.
 func readConfigure(body []byte) (args db.ConfigureQueueParams, invalid *wire.Error) {
 	var top map[string]jsontext.Value
-	if err := jsonv2.Unmarshal(body, &top); err != nil || top == nil {
-		return args, wire.BadRequest("bad body: " + reasonOf(err))
+	if invalid := codec.Unmarshal(body, &top); invalid != nil {
+		return args, invalid
+	} else if top == nil {
+		return args, wire.BadRequest("bad body: it must be an object")
 	}
 	for key, value := range top {
 		if name, ok := input.Match(key, configureMembers...); ok && top[name] == nil {
@@ -105,7 +107,7 @@ func readConfigure(body []byte) (args db.ConfigureQueueParams, invalid *wire.Err
 	}
 	options, err := jsonv2.Marshal(merged, jsonv2.Deterministic(true))
 	if err != nil {
-		return args, wire.BadRequest("bad body: " + reasonOf(err))
+		return args, wire.BadField("options", "must be valid JSON")
 	}
 	args.Options = options
 	return args, nil

@@ -31,7 +31,7 @@ func newRouter(b *base) *router {
 }
 
 // route registers an operation that the callers admitted by rule may use. Unless the rule is public, it adds the
-// server's body limits and the common error statuses. Unused input follows inputRules. Huma validates a Body unless it is a lenientBody.
+// server's body limits and the common error statuses. Unused input follows inputRules. Huma validates a Body.
 func route[I, O any](api *router, rule auth.Rule, op huma.Operation, handler func(context.Context, *I) (*O, error)) {
 	api.rules[op.Method+" "+op.Path], op.Metadata = rule, map[string]any{accessKey: rule}
 	if rule != auth.Public {
@@ -42,8 +42,8 @@ func route[I, O any](api *router, rule auth.Rule, op huma.Operation, handler fun
 			op.Errors = append(op.Errors, http.StatusRequestTimeout, http.StatusRequestEntityTooLarge)
 		}
 	}
-	field, typed := reflect.TypeFor[I]().FieldByName("Body")
-	if !typed || reflect.PointerTo(field.Type).Implements(reflect.TypeFor[bodyDecoder]()) {
+	_, typed := reflect.TypeFor[I]().FieldByName("Body")
+	if !typed {
 		op.SkipValidateBody = true
 	}
 	if body := op.RequestBody; body != nil {

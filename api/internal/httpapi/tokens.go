@@ -3,11 +3,11 @@ package httpapi
 import (
 	"bytes"
 	"encoding/json/jsontext"
-	jsonv2 "encoding/json/v2"
 	"fmt"
 	"net/http"
 	"strings"
 
+	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/wire"
 )
 
@@ -37,19 +37,20 @@ func hasTooManyTokens(body []byte) bool {
 
 // readTypedBody decodes the body of a typed operation. Huma also builds a generic copy to validate it.
 func readTypedBody(body []byte, into any) error {
-	if lenient, ok := into.(bodyDecoder); ok {
-		lenient.decode(body)
-		return nil
-	}
 	outline := withoutPayloads(body)
 	if hasTooManyTokens(outline) {
 		return errTooManyTokens
 	}
-	err := readJSON(outline, into)
-	if _, generic := into.(*any); generic || err != nil || len(outline) == len(body) {
-		return err
+	if invalid := codec.Unmarshal(outline, into); invalid != nil {
+		return invalid
 	}
-	return jsonv2.Unmarshal(body, into, jsonv2.MatchCaseInsensitiveNames(true), jsontext.AllowDuplicateNames(true))
+	if _, generic := into.(*any); generic || len(outline) == len(body) {
+		return nil
+	}
+	if invalid := codec.Unmarshal(body, into, jsontext.AllowDuplicateNames(true)); invalid != nil {
+		return invalid
+	}
+	return nil
 }
 
 // payloadMembers has, for each list in a body whose elements carry payloads, their member and a short value of its type.

@@ -99,8 +99,8 @@ func readTrace(body []byte) (args db.RecordTraceParams, invalid *wire.Error) {
 		EventType     *string        `json:"eventType"`
 		TraceNames    jsontext.Value `json:"traceNames"`
 	}
-	if err := readJSON(body, &in); err != nil {
-		return args, wire.BadRequest("bad body: " + reasonOf(err))
+	if invalid := codec.Unmarshal(body, &in); invalid != nil {
+		return args, invalid
 	}
 	switch {
 	case codec.Deref(in.TransactionID) == "" || codec.Deref(in.PartitionID) == "":

@@ -54,7 +54,7 @@ func (h *transactionHandler) transaction(ctx context.Context, in *transactionInp
 	}
 	t, err := transact.ParseTransaction(in.RawBody, h.cfg.MaxItems)
 	if err == nil {
-		err = in.checkUnknown(t.Unknown, codec.RequestMembers)
+		err = in.checkIgnored(t.Unknown)
 	}
 	if err != nil {
 		return nil, newTransactionError(id, h.fail(ctx, "transaction", err))

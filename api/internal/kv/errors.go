@@ -4,11 +4,10 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	jsonv2 "encoding/json/v2"
 	"errors"
 	"net/http"
-	"strings"
 
+	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db/dberr"
 )
@@ -18,13 +17,12 @@ func BadRequest(reason, detail string) *wire.Error {
 	return wire.CodedError(http.StatusBadRequest, "kv_bad_request", reason, detail)
 }
 
-// BadBody converts a JSON decoding error.
-func BadBody(err error) *wire.Error {
-	detail := strings.TrimPrefix(err.Error(), "jsontext: ")
-	if mismatch, ok := errors.AsType[*jsonv2.SemanticError](err); ok {
-		detail = cmp.Or(string(mismatch.JSONPointer), "the body") + " has the wrong type or is out of range"
+// Unmarshal is codec.Unmarshal with the error format of the key-value routes.
+func Unmarshal(body []byte, into any) error {
+	if invalid := codec.Unmarshal(body, into); invalid != nil {
+		return BadRequest("kv_bad_body", invalid.Text)
 	}
-	return BadRequest("kv_bad_body", wire.Clip(detail, 200))
+	return nil
 }
 
 // Precondition returns the required operation that err reports as not applied, or nil for any other error.

@@ -52,8 +52,8 @@ func (s *Store) Decode(body []byte) (*Batch, error) {
 	if jsontext.Value(body).Kind() != '{' {
 		into = &request.Operations
 	}
-	if err := jsonv2.Unmarshal(body, into, jsonv2.MatchCaseInsensitiveNames(true)); err != nil {
-		return nil, BadBody(err)
+	if err := Unmarshal(body, into); err != nil {
+		return nil, err
 	}
 	b := &Batch{Operations: json.RawMessage(request.Operations), Limits: s.limits}
 	return b, b.read(s.cfg, "operations", s.cfg.MaxOps)
@@ -69,8 +69,8 @@ func (s *Store) DecodeRider(operations []byte) (*Batch, error) {
 func (s *Store) DecodeOne(op, namespace, key string, body []byte) (*Batch, error) {
 	var members map[string]jsontext.Value
 	if len(bytes.TrimSpace(body)) > 0 {
-		if err := jsonv2.Unmarshal(body, &members); err != nil {
-			return nil, BadBody(err)
+		if err := Unmarshal(body, &members); err != nil {
+			return nil, err
 		}
 	}
 	complete := map[string]any{"op": op, "ns": namespace, "key": key}
@@ -85,7 +85,7 @@ func (s *Store) DecodeOne(op, namespace, key string, body []byte) (*Batch, error
 	}
 	operations, err := jsonv2.Marshal([]any{complete}, jsontext.AllowInvalidUTF8(true))
 	if err != nil {
-		return nil, BadBody(err)
+		return nil, BadRequest("kv_bad_body", "the body is nested too deeply")
 	}
 	return s.Decode(operations)
 }
@@ -108,7 +108,7 @@ func (b *Batch) read(cfg Config, field string, maxOps int) (err error) {
 		}
 		var op operation
 		if err := jsonv2.UnmarshalDecode(decoder, &op); err != nil {
-			return BadBody(err)
+			return BadRequest("kv_bad_body", where+" must be an object without repeated member names")
 		}
 		renamed, err := checkMembers(op, where)
 		if err != nil {

@@ -7,7 +7,6 @@ import (
 
 	"github.com/google/uuid"
 
-	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/internal/spool"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
@@ -20,18 +19,6 @@ import (
 
 // maxDefinition limits a definition, which is spooled with every request that has it.
 const maxDefinition = 4096
-
-// scanDefinition reads the member definition of an item. It returns "" for null.
-func scanDefinition(s *codec.Scanner) (string, error) {
-	text, err := s.Raw()
-	switch {
-	case err != nil || text == "null":
-		return "", err
-	case text[0] != '{' || len(text) > maxDefinition || !json.Valid([]byte(text)):
-		return "", s.Bad("must be an object of at most 4096 bytes")
-	}
-	return text, nil
-}
 
 // applyDefinitions applies the definitions of a request and removes them from it. It leaves them if the database is
 // unavailable, and their messages are then spooled.

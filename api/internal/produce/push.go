@@ -21,7 +21,7 @@ func queueOf(key ident.PartitionKey) ident.QueueKey {
 
 // ParsePush parses the body of a push. The result does not refer to body.
 func (p *Producer) ParsePush(body []byte, maxItems int) (*PushRequest, error) {
-	return scanPush(body, maxItems, p.keyring.MaxSize)
+	return parsePush(body, maxItems, p.keyring.MaxSize)
 }
 
 // Push stores the messages of r and records the result of each in r. subject is stored as their

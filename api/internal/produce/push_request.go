@@ -1,6 +1,7 @@
 package produce
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -26,7 +27,7 @@ type PushRequest struct {
 	size        func(int) int            // the size of a payload in a call, allowing for encryption
 }
 
-// pushItem is one message. Its strings are slices of the request body.
+// pushItem is one message. Its strings are slices of a copy of the request body.
 type pushItem struct {
 	payload string
 	id      *string
@@ -58,95 +59,69 @@ type pushSlot struct {
 	slot  int32
 }
 
-// scanPush parses the body of a push. size returns the bytes that a payload takes in a call.
-func scanPush(body []byte, maxItems int, size func(int) int) (*PushRequest, error) {
-	s, request := codec.NewScanner(body), &PushRequest{size: size}
-	seen := false
-	err := s.Document(func(name string) error {
-		if name != "items" {
-			return s.Ignore(name)
-		}
-		if err := s.Once(&seen, "items"); err != nil {
-			return err
-		}
-		return s.Array("items", func(i int) error {
-			if err := codec.CheckCount(name, i+1, maxItems); err != nil {
-				return err
-			}
-			return request.scanItem(s)
-		})
-	})
-	if err == nil && !seen {
-		err = wire.BadField("items", "is required")
+// sentItem is a wire.PushItem that keeps the text of some members.
+type sentItem struct {
+	wire.PushItem
+	Payload    codec.Raw     `json:"payload"`
+	Headers    codec.Headers `json:"headers"`
+	Definition codec.Raw     `json:"definition"`
+}
+
+// parsePush parses the body of a push. size returns the bytes that a payload takes in a call.
+func parsePush(body []byte, maxItems int, size func(int) int) (*PushRequest, error) {
+	r := &PushRequest{size: size}
+	var sent struct {
+		Items codec.List[sentItem] `json:"items"`
 	}
+	sent.Items = codec.List[sentItem]{Name: "items", Max: maxItems, Each: r.add}
+	sent.Items.Reserve = func(n int) { r.items = make([]pushItem, 0, n) }
+	ignored, err := codec.Decode(body, &sent)
 	if err != nil {
 		return nil, err
 	}
-	request.Unknown = s.Unknown()
-	return request, nil
+	r.Unknown = codec.AddIgnored(ignored, r.Unknown...)
+	return r, sent.Items.Require()
 }
 
-func (r *PushRequest) scanItem(s *codec.Scanner) error {
-	var item pushItem
-	var queue, partition codec.OptionalText
-	var id, key codec.OptionalText
-	var headers codec.OptionalHeaders
-	var hasPayload, hasDefinition bool
-	var definition string
-	var applyDefinition, ordered codec.OptionalBool
-	partition.Text = ident.DefaultPartition
-	err := s.Object(func(name string) (err error) {
-		switch name {
-		case "queue":
-			return queue.Scan(s, name, codec.CheckName)
-		case "partition":
-			return partition.Scan(s, name, codec.CheckName)
-		case "transactionId":
-			return id.Scan(s, name, codec.CheckID)
-		case "key":
-			return key.Scan(s, name, codec.CheckKey)
-		case "headers":
-			return headers.Scan(s)
-		case "payload":
-			if err := s.Once(&hasPayload, name); err != nil {
-				return err
-			}
-			item.payload, err = s.Raw()
-			return err
-		case "applyDefinition":
-			return applyDefinition.Scan(s, name)
-		case "ordered":
-			return ordered.Scan(s, name)
-		case "definition":
-			if err = s.Once(&hasDefinition, name); err == nil {
-				definition, err = scanDefinition(s)
-			}
-			return err
-		}
-		return s.Ignore(name)
-	})
+// add validates an item and places it in its group.
+func (r *PushRequest) add(at codec.Position, sent *sentItem) error {
+	err := cmp.Or(
+		at.Check("queue", sent.Queue, codec.CheckName),
+		at.Check("partition", sent.Partition, codec.CheckName),
+		at.Check("transactionId", sent.TransactionID, codec.CheckID),
+		at.Check("key", sent.Key, codec.CheckKey),
+	)
 	switch {
 	case err != nil:
 		return err
-	case !queue.Present:
-		return s.Missing("queue")
-	case !hasPayload:
-		return s.Missing("payload")
+	case !sent.Definition.IsNull() && (sent.Definition[0] != '{' || len(sent.Definition) > maxDefinition):
+		return at.Bad("definition", "must be an object of at most 4096 bytes")
+	case sent.Queue == nil:
+		return at.Bad("queue", "is required")
+	case sent.Payload == "":
+		return at.Bad("payload", "is required")
 	}
-	if headers.Priority != nil {
-		if item.rank, err = rankOf(*headers.Priority, partition.Text, len(r.items)); err != nil {
+	item := pushItem{
+		payload: string(sent.Payload), id: sent.TransactionID, key: sent.Key, headers: sent.Headers.Text,
+		ownOptions: sent.ApplyDefinition != nil && !*sent.ApplyDefinition, ordered: sent.Ordered != nil && *sent.Ordered,
+	}
+	partition := ident.DefaultPartition
+	if sent.Partition != nil {
+		partition = *sent.Partition
+	}
+	if sent.Headers.Priority != nil {
+		if item.rank, err = rankOf(*sent.Headers.Priority, partition, at.Index); err != nil {
 			return err
 		}
 	}
-	if definition != "" {
+	if !sent.Definition.IsNull() {
 		if r.definitions == nil {
 			r.definitions = map[string]string{}
 		}
-		r.definitions[queue.Text] = definition
+		r.definitions[*sent.Queue] = string(sent.Definition)
 	}
-	item.id, item.key, item.headers = id.Pointer(), key.Pointer(), headers.Text
-	item.ownOptions, item.ordered = applyDefinition.Present && !applyDefinition.Value, ordered.Value
-	r.place(item, queue.Text, partition.Text)
+	r.Unknown = codec.AddIgnored(r.Unknown, sent.Headers.Ignored...)
+	r.place(item, *sent.Queue, partition)
 	return nil
 }
 

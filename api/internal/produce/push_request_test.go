@@ -5,6 +5,7 @@ import (
 	"encoding/json/jsontext"
 	jsonv2 "encoding/json/v2"
 	"errors"
+	"fmt"
 	"log/slog"
 	"strings"
 	"testing"
@@ -31,8 +32,8 @@ func queueAll(r *PushRequest) {
 	}
 }
 
-// FuzzScanPush compares the scanner with an independent decoder.
-func FuzzScanPush(f *testing.F) {
+// FuzzParsePush compares the result with that of jsonv2.Unmarshal.
+func FuzzParsePush(f *testing.F) {
 	for _, seed := range []string{
 		`{"items":[]}`, `{"items":[{"queue":"q","payload":{"a":[1,2.50,"x\u0000"]}}]}`, `{"items":[{"payload":null,"queue":"\u0071","partition":null,"transactionId":"a"}],"x":{"items":1}}`,
 		`{"items":[{"queue":"q","payload":1,"transactionId":"a"},{"queue":"q","payload":2,"transactionId":"a"},{"queue":"r","partition":"p","payload":3}]}`,
@@ -41,7 +42,7 @@ func FuzzScanPush(f *testing.F) {
 		f.Add([]byte(seed))
 	}
 	f.Fuzz(func(t *testing.T, body []byte) {
-		got, err := scanPush(append([]byte(nil), body...), 0, plainSize)
+		got, err := parsePush(append([]byte(nil), body...), 0, plainSize)
 		if err != nil {
 			var rejection *wire.Error
 			require.True(t, errors.As(err, &rejection), "%v", err)
@@ -81,10 +82,10 @@ func FuzzScanPush(f *testing.F) {
 	})
 }
 
-func TestScannedStringsAreOneCopyOfTheBody(t *testing.T) {
+func TestDecodedStringsAreOneCopyOfTheBody(t *testing.T) {
 	t.Parallel()
 	body := []byte(`{"items":[{"queue":"q","partition":"p","payload":{"a":"` + strings.Repeat("x", 1000) + `"},"transactionId":"t"}]}`)
-	got, err := scanPush(body, 0, plainSize)
+	got, err := parsePush(body, 0, plainSize)
 	require.NoError(t, err)
 	clear(body) // Huma reuses the buffer after the handler returns
 	require.Equal(t, "q", got.items[0].group.queue)
@@ -94,7 +95,7 @@ func TestScannedStringsAreOneCopyOfTheBody(t *testing.T) {
 func TestSyntaxErrorDoesNotQuoteThePayload(t *testing.T) {
 	t.Parallel()
 	for _, payload := range []string{`"4111\ud800 secret"`, `"4111\q secret"`, `{"card":"4111" secret}`, `"4111 secret`} {
-		_, err := scanPush([]byte(`{"items":[{"queue":"q","payload":`+payload+`}]}`), 0, plainSize)
+		_, err := parsePush([]byte(`{"items":[{"queue":"q","payload":`+payload+`}]}`), 0, plainSize)
 		require.ErrorContains(t, err, "bad body: ")
 		require.NotContains(t, err.Error(), "411")
 		require.NotContains(t, err.Error(), "secr")
@@ -110,7 +111,7 @@ func TestEncryptedGroupsFitInACall(t *testing.T) {
 	for i := range items {
 		items[i] = `{"queue":"q","payload":"` + strings.Repeat("x", 200_000) + `"}`
 	}
-	request, err := scanPush([]byte(`{"items":[`+strings.Join(items, ",")+`]}`), 0, s.MaxSize)
+	request, err := parsePush([]byte(`{"items":[`+strings.Join(items, ",")+`]}`), 0, s.MaxSize)
 	require.NoError(t, err)
 	for _, g := range request.groups {
 		encrypted := 0
@@ -122,23 +123,24 @@ func TestEncryptedGroupsFitInACall(t *testing.T) {
 	}
 }
 
-func pushBody(n int) []byte {
-	item := `{"queue":"orders","partition":"customer-17","transactionId":"01890a5d-ac96-7000-8000-0000002dd%03d","payload":{"id":12345678,"name":"` + strings.Repeat("lorem ipsum ", 18) + `"}}`
+// pushBody returns a push of n messages whose payloads have about size bytes.
+func pushBody(n, size int) []byte {
 	items := make([]string, n)
 	for i := range items {
-		items[i] = strings.Replace(item, "%03d", string([]byte{'0' + byte(i/100%10), '0' + byte(i/10%10), '0' + byte(i%10)}), 1)
+		items[i] = fmt.Sprintf(`{"queue":"orders","partition":"customer-17","transactionId":"01890a5d-ac96-7000-8000-0000002dd%03d",`+
+			`"payload":{"id":12345678,"name":"%s"}}`, i, strings.Repeat("lorem ipsum ", size/12))
 	}
 	return []byte(`{"items":[` + strings.Join(items, ",") + `]}`)
 }
 
-func BenchmarkScanPush(b *testing.B) {
-	for _, n := range []int{1, 100} {
-		b.Run(map[int]string{1: "1", 100: "100"}[n], func(b *testing.B) {
-			body := pushBody(n)
+func BenchmarkParsePush(b *testing.B) {
+	for _, c := range [][2]int{{1, 216}, {100, 216}, {1, 100_000}, {100, 100_000}} {
+		b.Run(fmt.Sprintf("messages=%d/bytes=%d", c[0], c[1]), func(b *testing.B) {
+			body := pushBody(c[0], c[1])
 			b.SetBytes(int64(len(body)))
 			b.ReportAllocs()
 			for b.Loop() {
-				if _, err := scanPush(body, 0, plainSize); err != nil {
+				if _, err := parsePush(body, 0, plainSize); err != nil {
 					b.Fatal(err)
 				}
 			}
@@ -147,7 +149,7 @@ func BenchmarkScanPush(b *testing.B) {
 }
 
 func BenchmarkRenderPush(b *testing.B) {
-	r, err := scanPush(pushBody(100), 0, plainSize)
+	r, err := parsePush(pushBody(100, 216), 0, plainSize)
 	require.NoError(b, err)
 	queueAll(r)
 	b.ReportAllocs()

@@ -1,6 +1,7 @@
 package transact
 
 import (
+	"cmp"
 	"encoding/json"
 	"maps"
 	"net/http"
@@ -21,39 +22,29 @@ var (
 	storedScheduleMembers = codec.MemberNames(wire.PeriodicSchedule{})
 )
 
-// scheduleRequest holds the members of a wire.ScheduleRequest while they are read.
-type scheduleRequest struct {
-	cron, timezone, partition, catchUp, messageKey, uniqueKey     codec.OptionalText
-	headers                                                       codec.OptionalHeaders
-	payload                                                       string
-	paused, unique, apply                                         *bool
-	expiresMs                                                     *int64
-	seenPayload, seenPaused, seenUnique, seenExpiresMs, seenApply bool
+// sentSchedule is a wire.ScheduleRequest that keeps the text of some members, and tells an absent cron from an empty one.
+type sentSchedule struct {
+	wire.ScheduleRequest
+	Cron    *string       `json:"cron"`
+	Payload codec.Raw     `json:"payload"`
+	Headers codec.Headers `json:"headers"`
 }
 
 // ParseSchedule parses the definition of a schedule. The database validates the expression and the zone.
 func (c *Committer) ParseSchedule(body []byte) (args db.StoreScheduleParams, err error) {
-	var r scheduleRequest
-	s := codec.NewScanner(body)
-	switch err := s.Document(func(name string) error { return r.scan(s, name) }); {
-	case err != nil:
+	var r sentSchedule
+	if err := r.decode(body); err != nil {
 		return args, err
-	case !r.cron.Present:
-		return args, s.Missing("cron")
-	case !r.seenPayload:
-		return args, s.Missing("payload")
-	case r.messageKey.Present && r.messageKey.Text == "":
-		return args, wire.BadField("messageKey", "must not be empty")
 	}
-	if err := c.checkSchedulePayload("payload", r.payload); err != nil {
+	if err := c.checkSchedulePayload("payload", string(r.Payload)); err != nil {
 		return args, err
 	}
 	args = db.StoreScheduleParams{
-		Cron: r.cron.Text, Timezone: r.timezone.Pointer(), Partition: r.partition.Pointer(), CatchUp: r.catchUp.Pointer(),
-		Payload: []byte(r.payload), Paused: r.paused, ApplyDefinition: r.apply == nil || *r.apply, NullPayload: r.payload == "null",
+		Cron: *r.Cron, Timezone: r.Timezone, Partition: r.Partition, CatchUp: r.CatchUp, Payload: []byte(r.Payload),
+		Paused: r.Paused, ApplyDefinition: r.ApplyDefinition == nil || *r.ApplyDefinition, NullPayload: r.Payload == "null",
 	}
-	if r.headers.Text != nil {
-		args.Headers = []byte(*r.headers.Text)
+	if r.Headers.Text != nil {
+		args.Headers = []byte(*r.Headers.Text)
 	}
 	if added := r.optionHeaders(); len(added) > 0 {
 		headers := wire.Headers{}
@@ -88,67 +79,47 @@ func (c *Committer) checkSchedulePayload(field, payload string) error {
 }
 
 // optionHeaders returns the options that a schedule stores as headers. The database validates them.
-func (r *scheduleRequest) optionHeaders() wire.Headers {
-	headers := wire.WithMessageKey(wire.Headers{}, r.messageKey.Pointer())
-	if r.uniqueKey.Present {
-		headers[wire.UniqueKeyHeader] = r.uniqueKey.Text
-	} else if r.unique != nil && *r.unique {
-		headers[wire.UniqueKeyHeader] = payloadkey.Of(r.payload)
+func (r *sentSchedule) optionHeaders() wire.Headers {
+	headers := wire.WithMessageKey(wire.Headers{}, r.MessageKey)
+	if r.UniqueKey != nil {
+		headers[wire.UniqueKeyHeader] = *r.UniqueKey
+	} else if r.Unique {
+		headers[wire.UniqueKeyHeader] = payloadkey.Of(string(r.Payload))
 	}
-	if r.expiresMs != nil {
-		headers[wire.ExpiresMsHeader] = strconv.FormatInt(*r.expiresMs, 10)
+	if r.ExpiresMs != nil {
+		headers[wire.ExpiresMsHeader] = strconv.FormatInt(*r.ExpiresMs, 10)
 	}
 	return headers
 }
 
-func (r *scheduleRequest) scan(s *codec.Scanner, name string) (err error) {
-	member, _ := input.Match(name, scheduleMembers...)
-	switch member {
-	case "cron":
-		return r.cron.Scan(s, member, codec.CheckText)
-	case "timezone":
-		return r.timezone.Scan(s, member, codec.CheckText)
-	case "partition":
-		return r.partition.Scan(s, member, codec.CheckName)
-	case "messageKey":
-		return r.messageKey.Scan(s, member, codec.CheckKey)
-	case "catchUp":
-		return r.catchUp.Scan(s, member, checkCatchUp)
-	case "payload":
-		if err = s.Once(&r.seenPayload, member); err == nil {
-			r.payload, err = s.Raw()
+func (r *sentSchedule) decode(body []byte) error {
+	ignored, err := codec.Decode(body, r)
+	if err != nil {
+		return err
+	}
+	for _, name := range ignored {
+		// Ignoring a misspelled timezone, for example, would make the schedule fire at other times than were meant.
+		if _, stored := input.Match(name, storedScheduleMembers...); !stored {
+			return wire.BadField(wire.Clip(name, 64), "is unknown; the members are "+strings.Join(scheduleMembers, ", "))
 		}
-		return err
-	case "headers":
-		return r.headers.Scan(s)
-	case "paused":
-		return scanOptional(s, member, &r.seenPaused, &r.paused, "a boolean")
-	case "unique":
-		return scanOptional(s, member, &r.seenUnique, &r.unique, "a boolean")
-	case "applyDefinition":
-		return scanOptional(s, member, &r.seenApply, &r.apply, "a boolean")
-	case "uniqueKey":
-		return r.uniqueKey.Scan(s, member, codec.CheckKey)
-	case "expiresMs":
-		return scanOptional(s, member, &r.seenExpiresMs, &r.expiresMs, "an integer")
 	}
-	if _, stored := input.Match(name, storedScheduleMembers...); stored {
-		return s.Skip()
+	switch {
+	case r.Cron == nil:
+		return wire.BadField("cron", "is required")
+	case r.Payload == "":
+		return wire.BadField("payload", "is required")
+	case r.MessageKey != nil && *r.MessageKey == "":
+		return wire.BadField("messageKey", "must not be empty")
 	}
-	// Ignoring a misspelled timezone, for example, would make the schedule fire at other times than were meant.
-	return wire.BadField(wire.Clip(name, 64), "is unknown; the members are "+strings.Join(scheduleMembers, ", "))
-}
-
-// scanOptional reads a member whose value is null or of the kind that into points to.
-func scanOptional[T any](s *codec.Scanner, member string, seen *bool, into **T, kind string) error {
-	if err := s.Once(seen, member); err != nil {
-		return err
-	}
-	text, err := s.Raw()
-	if err == nil && json.Unmarshal([]byte(text), into) != nil {
-		return s.Bad("must be " + kind)
-	}
-	return err
+	var top codec.Position
+	return cmp.Or(
+		top.Check("cron", r.Cron, codec.CheckText),
+		top.Check("timezone", r.Timezone, codec.CheckText),
+		top.Check("partition", r.Partition, codec.CheckName),
+		top.Check("messageKey", r.MessageKey, codec.CheckKey),
+		top.Check("uniqueKey", r.UniqueKey, codec.CheckKey),
+		top.Check("catchUp", r.CatchUp, checkCatchUp),
+	)
 }
 
 func checkCatchUp(policy string) string {

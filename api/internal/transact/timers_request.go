@@ -95,7 +95,7 @@ func (c *Committer) ParseTimers(body []byte) (*Timers, error) {
 	request := struct{ Operations jsontext.Value }{body}
 	if request.Operations.Kind() == '{' {
 		request.Operations = nil
-		if jsonv2.Unmarshal(body, &request, jsonv2.MatchCaseInsensitiveNames(true)) != nil {
+		if codec.Unmarshal(body, &request) != nil {
 			return nil, BadTimer("body", "must be valid JSON without repeated member names")
 		}
 	}

@@ -1,6 +1,9 @@
 package transact
 
 import (
+	"cmp"
+	"encoding/json/jsontext"
+
 	"github.com/google/uuid"
 
 	"regent.local/regent/api/internal/codec"
@@ -65,215 +68,120 @@ type transactionAcks struct {
 	items []int
 }
 
+// sentTransaction is a wire.TransactionRequest whose operations are decoded one by one.
+type sentTransaction struct {
+	Operations     codec.List[codec.Raw] `json:"operations"`
+	RequiredLeases codec.List[string]    `json:"requiredLeases"`
+	KV             codec.Raw             `json:"kv"`
+	Timers         codec.Raw             `json:"timers"`
+}
+
+// sentMessage is a wire.TransactionItem that keeps the text of some members.
+type sentMessage struct {
+	wire.TransactionItem
+	Payload codec.Raw     `json:"payload"`
+	Data    codec.Raw     `json:"data"`
+	TraceID codec.Raw     `json:"traceId"`
+	Headers codec.Headers `json:"headers"`
+}
+
+// operationType is the member of a wire.TransactionOperation that decides which others it has.
+type operationType struct {
+	Type string `json:"type"`
+}
+
 // ParseTransaction parses the body of a transaction.
 func ParseTransaction(body []byte, maxItems int) (*Transaction, error) {
-	s := codec.NewScanner(codec.RepairAckErrors(body))
 	t := &Transaction{maxItems: maxItems, byPartition: map[[2]string]*transactionPushes{}, byGroup: map[cursorKey]*transactionAcks{}}
-	var operations, null, leases, kv, timers bool
-	err := s.Document(func(name string) error {
-		switch name {
-		case "operations":
-			if err := s.Once(&operations, name); err != nil {
-				return err
-			}
-			if null = s.Peek() == 'n'; null {
-				return s.Skip()
-			}
-			return s.Array(name, func(int) error { return t.scanOperation(s) })
-		case "requiredLeases":
-			if err := s.Once(&leases, name); err != nil {
-				return err
-			}
-			return t.scanLeases(s)
-		case "kv":
-			return scanRawArray(s, name, &kv, &t.rawKV)
-		case "timers":
-			return scanRawArray(s, name, &timers, &t.rawTimers)
-		}
-		return s.Ignore(name)
-	})
-	t.Unknown = s.Unknown()
-	switch {
-	case err != nil:
+	sent := sentTransaction{
+		Operations:     codec.List[codec.Raw]{Name: "operations", Each: t.addOperation},
+		RequiredLeases: codec.List[string]{Name: "requiredLeases", Each: t.addLease},
+	}
+	err := t.decode(codec.Position{}, codec.RepairAckErrors(body), &sent)
+	if err != nil {
 		return nil, err
-	case t.rawKV != nil || t.rawTimers != nil:
-	case null:
-		return nil, wire.BadField("operations", "must be an array")
-	case !operations:
-		return nil, wire.BadField("operations", "is required")
-	case len(t.operations) == 0:
-		return nil, wire.BadField("operations", "is empty")
+	}
+	if t.rawKV, err = nonEmptyArray("kv", sent.KV); err != nil {
+		return nil, err
+	}
+	if t.rawTimers, err = nonEmptyArray("timers", sent.Timers); err != nil {
+		return nil, err
+	}
+	if len(t.operations) == 0 && t.rawKV == nil && t.rawTimers == nil {
+		return nil, cmp.Or[error](sent.Operations.Require(), wire.BadField("operations", "is empty"))
 	}
 	return t, nil
 }
 
-func (t *Transaction) scanLeases(s *codec.Scanner) error {
-	if s.Peek() == 'n' {
-		return s.Skip()
-	}
-	return s.Array("requiredLeases", func(int) error {
-		if err := codec.CheckCount("requiredLeases", len(t.required)+1, t.maxItems); err != nil {
-			return err
-		}
-		lease, present, err := s.TextOrNull()
-		switch failure := codec.CheckID(lease); {
-		case err != nil:
-			return err
-		case failure != "":
-			return s.Bad(failure)
-		case present && lease != "":
-			t.required = append(t.required, lease)
-		}
-		return nil
-	})
+func (t *Transaction) decode(at codec.Position, text []byte, into any) error {
+	ignored, err := at.Decode(text, into)
+	t.Unknown = codec.AddIgnored(t.Unknown, ignored...)
+	return err
 }
 
-// scanOperation reads an operation twice: first its type, which decides what the other members
-// mean.
-func (t *Transaction) scanOperation(s *codec.Scanner) error {
-	if err := codec.CheckCount("operations", len(t.operations)+1, t.maxItems); err != nil {
-		return err
-	}
-	if s.Peek() != '{' {
-		if err := s.Skip(); err != nil {
-			return err
-		}
-		return s.Bad("must be an object")
-	}
-	text, err := s.Raw()
-	if err != nil {
-		return err
-	}
-	kind, err := operationType(s.Rescan(text))
-	if err != nil {
-		return err
-	}
-	if kind == "ack" {
-		return t.scanAck(s.Rescan(text))
-	}
-	return t.scanPush(s.Rescan(text))
-}
-
-func operationType(s *codec.Scanner) (kind string, err error) {
-	seen := false
-	err = s.Document(func(name string) (err error) {
-		if name != "type" {
-			return s.Skip()
-		}
-		if err := s.Once(&seen, name); err != nil {
-			return err
-		}
-		kind, _, err = s.TextOrNull()
-		return err
-	})
-	if err == nil && kind != "push" && kind != "ack" {
-		s.At("type")
-		err = s.Bad("must be push or ack")
-	}
-	return kind, err
-}
-
-// transactionFields holds the members of one pushed message.
-type transactionFields struct {
-	queue, partition, id, key codec.OptionalText
-	payload, data             string
-	hasPayload, hasData       bool
-	trace                     *string
-	hasTrace                  bool
-	headers                   codec.OptionalHeaders
-}
-
-// scanPush reads a push operation, which has items or is itself one message.
-func (t *Transaction) scanPush(s *codec.Scanner) error {
-	var single transactionFields
-	where, seen, many := s.Where(), false, false
-	err := s.Document(func(name string) error {
-		if name != "items" {
-			return single.scan(s, name)
-		}
-		if err := s.Once(&seen, name); err != nil {
-			return err
-		}
-		if s.Peek() == 'n' {
-			return s.Skip()
-		}
-		many = true
-		return s.Nested(name, func(int) error {
-			if err := codec.CheckCount("operations", len(t.operations)+1, t.maxItems); err != nil {
-				return err
-			}
-			var item transactionFields
-			where := s.Where()
-			err := s.Object(func(name string) error { return item.scan(s, name) })
-			if err == nil {
-				t.push(&item, where)
-			}
-			return err
-		})
-	})
-	if err == nil && !many {
-		t.push(&single, where)
+func (t *Transaction) addLease(at codec.Position, lease *string) error {
+	err := cmp.Or(codec.CheckCount("requiredLeases", len(t.required)+1, t.maxItems), at.Check("", lease, codec.CheckID))
+	if *lease != "" {
+		t.required = append(t.required, *lease)
 	}
 	return err
 }
 
-func (f *transactionFields) scan(s *codec.Scanner, name string) (err error) {
-	switch name {
-	case "queue":
-		return f.queue.Scan(s, name, codec.CheckName)
-	case "partition":
-		return f.partition.Scan(s, name, codec.CheckName)
-	case "transactionId":
-		return f.id.Scan(s, name, codec.CheckID)
-	case "key":
-		return f.key.Scan(s, name, codec.CheckKey)
-	case "headers":
-		return f.headers.Scan(s)
-	case "payload":
-		if err := s.Once(&f.hasPayload, name); err != nil {
-			return err
-		}
-		f.payload, err = s.Raw()
+// addOperation reads an operation twice: first its type, and then the members of that type.
+func (t *Transaction) addOperation(at codec.Position, raw *codec.Raw) error {
+	if err := codec.CheckCount("operations", len(t.operations)+1, t.maxItems); err != nil {
 		return err
-	case "data":
-		if err := s.Once(&f.hasData, name); err != nil {
-			return err
-		}
-		f.data, err = s.Raw()
-		return err
-	case "traceId":
-		if err := s.Once(&f.hasTrace, name); err != nil {
-			return err
-		}
-		f.trace, err = scanTraceID(s)
-		return err
-	case "type": // of an operation that is itself the message
-		return s.Skip()
 	}
-	return s.Ignore(name)
+	text := []byte(*raw)
+	var op operationType
+	if codec.Unmarshal(text, &op, jsontext.AllowDuplicateNames(true)) != nil || op.Type == "" { // Decode is more lenient, but slow when it ignores members
+		if _, err := at.Decode(text, &op); err != nil {
+			return err
+		}
+	}
+	switch op.Type {
+	case "push":
+		return t.addPush(at, text)
+	case "ack":
+		return t.addAck(at, text)
+	}
+	return at.Bad("type", "must be push or ack")
 }
 
-// scanTraceID reads any value and returns nil unless it is a UUID.
-func scanTraceID(s *codec.Scanner) (*string, error) {
-	if s.Peek() != '"' {
-		return nil, s.Skip()
+// addPush reads a push operation, which has items or is itself one message.
+func (t *Transaction) addPush(at codec.Position, text []byte) error {
+	var sent struct {
+		operationType
+		sentMessage
+		Items codec.List[sentMessage] `json:"items"`
 	}
-	text, _, err := s.TextOrNull()
-	if err != nil {
-		return nil, err
+	sent.Items = codec.List[sentMessage]{Name: at.String() + ".items", Each: t.addMessage}
+	if err := t.decode(at, text, &sent); err != nil {
+		return err
 	}
-	id, err := uuid.Parse(text)
-	if err != nil {
-		return nil, nil
+	if sent.Items.Given() {
+		return t.checkMessage(at, &sent.sentMessage)
 	}
-	canonical := id.String()
-	return &canonical, nil
+	return t.addMessage(at, &sent.sentMessage)
 }
 
-func (t *Transaction) push(f *transactionFields, where string) {
-	key := [2]string{f.queue.Text, "Default"}
-	if f.partition.Present {
-		key[1] = f.partition.Text
+func (t *Transaction) checkMessage(at codec.Position, sent *sentMessage) error {
+	t.Unknown = codec.AddIgnored(t.Unknown, sent.Headers.Ignored...)
+	return cmp.Or(
+		at.Check("queue", &sent.Queue, codec.CheckName),
+		at.Check("partition", sent.Partition, codec.CheckName),
+		at.Check("transactionId", sent.TransactionID, codec.CheckID),
+		at.Check("key", sent.Key, codec.CheckKey),
+	)
+}
+
+func (t *Transaction) addMessage(at codec.Position, sent *sentMessage) error {
+	if err := cmp.Or(codec.CheckCount("operations", len(t.operations)+1, t.maxItems), t.checkMessage(at, sent)); err != nil {
+		return err
+	}
+	key := [2]string{sent.Queue, ident.DefaultPartition}
+	if sent.Partition != nil {
+		key[1] = *sent.Partition
 	}
 	g := t.byPartition[key]
 	if g == nil {
@@ -281,45 +189,52 @@ func (t *Transaction) push(f *transactionFields, where string) {
 		t.byPartition[key] = g
 		t.partitions = append(t.partitions, g)
 	}
-	payload := "{}"
-	switch {
-	case f.hasPayload:
-		payload = f.payload
-	case f.hasData:
-		payload = f.data
-	}
 	g.items = append(g.items, len(t.operations))
 	t.operations = append(t.operations, operation{
-		id: f.id.Text, where: where, push: g, payload: payload, trace: f.trace, key: f.key.Pointer(), headers: f.headers.Text,
-		priority: codec.Deref(f.headers.Priority),
+		id: codec.Deref(sent.TransactionID), where: at.String(), push: g, payload: string(cmp.Or(sent.Payload, sent.Data, "{}")),
+		trace: traceID(sent.TraceID), key: sent.Key, headers: sent.Headers.Text, priority: codec.Deref(sent.Headers.Priority),
 	})
+	return nil
 }
 
-func (t *Transaction) scanAck(s *codec.Scanner) error {
-	var f codec.AckFields
-	var group codec.OptionalText
-	where := s.Where()
-	err := s.Document(func(name string) error {
-		if name == "consumerGroup" {
-			return group.Scan(s, name, codec.CheckName)
-		}
-		return f.Scan(s, name)
-	})
+// traceID returns nil unless a value is a UUID.
+func traceID(value codec.Raw) *string {
+	if value.IsNull() {
+		return nil
+	}
+	text, _ := jsontext.AppendUnquote(nil, value) // it is empty for a value of another type
+	id, err := uuid.ParseBytes(text)
 	if err != nil {
+		return nil
+	}
+	return new(id.String())
+}
+
+func (t *Transaction) addAck(at codec.Position, text []byte) error {
+	var sent struct {
+		operationType
+		wire.TransactionAck
+		TransactionID string `json:"transactionId"`
+	}
+	if err := t.decode(at, text, &sent); err != nil {
 		return err
 	}
-	partition, err := uuid.Parse(f.Partition.Text)
+	if err := cmp.Or(
+		at.Check("transactionId", &sent.TransactionID, codec.CheckID),
+		at.Check("leaseId", sent.LeaseID, codec.CheckID),
+		at.Check("consumerGroup", sent.ConsumerGroup, codec.CheckName),
+	); err != nil {
+		return err
+	}
+	partition, err := uuid.Parse(sent.PartitionID)
 	if err != nil {
-		s.At("partitionId")
-		return s.Bad("is not a UUID")
+		return at.Bad("partitionId", "is not a UUID")
 	}
-	key := cursorKey{partition: partition, name: ident.QueueMode}
-	if group.Text != "" {
-		key.name = group.Text
-	}
-	g := t.group(key, f.Lease.Text)
+	g := t.group(cursorKey{partition, cmp.Or(codec.Deref(sent.ConsumerGroup), ident.QueueMode)}, codec.Deref(sent.LeaseID))
 	g.items = append(g.items, len(t.operations))
-	t.operations = append(t.operations, operation{id: f.ID.Text, where: where, ack: g, status: f.Status(), reason: f.Reason()})
+	t.operations = append(t.operations, operation{
+		id: sent.TransactionID, where: at.String(), ack: g, status: codec.OptionalAckStatus(sent.Status), reason: codec.AckReason(sent.Error),
+	})
 	return nil
 }
 

@@ -33,21 +33,17 @@ type stateResult struct {
 	object  []byte // the result as its own route returns it, without an index
 }
 
-// scanRawArray reads null or an array, and stores the array's text unless it is empty.
-func scanRawArray(s *codec.Scanner, name string, seen *bool, into *[]byte) error {
-	if err := s.Once(seen, name); err != nil {
-		return err
-	}
-	text, err := s.Raw()
+// nonEmptyArray returns the text of a member that must be an array, or nil if it is absent, null or empty.
+func nonEmptyArray(name string, value codec.Raw) ([]byte, error) {
 	switch {
-	case err != nil || text == "null":
-		return err
-	case text[0] != '[':
-		return s.Bad("must be an array")
-	case strings.TrimSpace(text[1:]) != "]":
-		*into = []byte(text)
+	case value.IsNull():
+		return nil, nil
+	case value[0] != '[':
+		return nil, wire.BadField(name, "must be an array")
+	case strings.TrimSpace(string(value[1:])) == "]":
+		return nil, nil
 	}
-	return nil
+	return []byte(value), nil
 }
 
 // admitTransaction decodes the key-value and timer operations, and checks them against the limits and quotas.

@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"bytes"
 	"context"
 	"net/http/httptest"
 	"strings"
@@ -10,17 +11,18 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/api/internal/auth"
+	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/wire"
 )
 
-func TestLenientBodyAlwaysReachesTheHandler(t *testing.T) {
+func TestRawBodyAlwaysReachesTheHandler(t *testing.T) {
 	t.Parallel()
-	type input struct{ Body lenientBody[wire.SeekRequest] }
+	type input struct{ RawBody []byte }
 	var got *input
 	api := newRouter(&base{cfg: Config{MaxBodyBytes: 100}})
-	route(api, auth.Admin, huma.Operation{Method: "POST", Path: "/seek", RequestBody: optionalBody("Where to.", nil)},
+	route(api, auth.Admin, huma.Operation{Method: "POST", Path: "/seek", RequestBody: optionalBody[wire.SeekRequest](api, "Where to.", nil)},
 		func(_ context.Context, in *input) (*struct{}, error) {
-			got = in
+			got = &input{bytes.Clone(in.RawBody)}
 			return &struct{}{}, nil
 		})
 	documented := api.OpenAPI().Paths["/seek"].Post.RequestBody
@@ -41,9 +43,10 @@ func TestLenientBodyAlwaysReachesTheHandler(t *testing.T) {
 		got = nil
 		api.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest("POST", "/seek", strings.NewReader(c.body)))
 		require.NotNil(t, got, c.body)
-		value, invalid := got.Body.get()
-		require.Equal(t, c.given, got.Body.given, c.body)
-		require.Equal(t, c.malformed, invalid != nil, c.body)
+		var value wire.SeekRequest
+		invalid := codec.Unmarshal(got.RawBody, &value)
+		require.Equal(t, c.given, !isBlank(got.RawBody), c.body)
+		require.Equal(t, c.malformed, invalid != nil && c.body != "", c.body)
 		require.Equal(t, c.offset, value.Offset, c.body)
 	}
 }
