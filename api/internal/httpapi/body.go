@@ -115,9 +115,10 @@ func (m *memberWarnings) checkIgnored(ignored []string) error {
 		if documented, misplaced := input.Match(name, messageMembers...); misplaced {
 			name = documented
 		}
-		names = codec.AddIgnored(names, name)
+		names = append(names, name)
 	}
-	return m.checkUnknown(names, messageMembers)
+	slices.Sort(names)
+	return m.checkUnknown(slices.Compact(names), messageMembers)
 }
 
 // refuseName returns the error for a parameter, member or option that must not be ignored.

@@ -52,7 +52,7 @@ func newLenientDecoder(body []byte) *jsontext.Decoder {
 	return jsontext.NewDecoder(bytes.NewBuffer(body), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
 }
 
-// otherMembers returns the first names at the top of a body that are not among the known ones.
+// otherMembers returns the first distinct names at the top of a body that are not among the known ones.
 func otherMembers(body []byte, known ...string) (others []string) {
 	decoder := newLenientDecoder(body)
 	if first, _ := decoder.ReadToken(); first.Kind() != '{' {
@@ -63,7 +63,7 @@ func otherMembers(body []byte, known ...string) (others []string) {
 		if name.Kind() != '"' {
 			break
 		}
-		if _, ok := input.Member(name.String(), known...); !ok {
+		if _, ok := input.Member(name.String(), known...); !ok && !slices.Contains(others, name.String()) {
 			others = append(others, name.String())
 		}
 		_ = decoder.SkipValue() // an error also ends the next ReadToken

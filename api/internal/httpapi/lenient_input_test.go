@@ -1,6 +1,7 @@
 package httpapi_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -136,4 +137,50 @@ func TestRepeatedAndMisplacedMembers(t *testing.T) {
 		r := s.Send(c.method, c.path, c.body)
 		assert.Equal(t, []any{c.status, c.warning}, []any{r.Status, r.Header.Get("Regent-Warning")}, "%s: %s", c.body, r.Body)
 	}
+}
+
+func TestUnknownMembersDoNotHideAMisspelledCondition(t *testing.T) {
+	t.Parallel()
+	s, _ := apitest.NewStream(t)
+	var distinct strings.Builder
+	for i := range 100 {
+		fmt.Fprintf(&distinct, `,"extra%d":0`, i)
+	}
+	cycle := `{"query_id":"` + s.QueryID + `","partition_id":"` + s.PartitionID + `"`
+	for _, c := range []struct{ path, body, invalid string }{
+		{"/api/v1/transaction", `{"requiredLease":["l"],"operations":[{"type":"push","queue":"q"` + distinct.String() + `}]}`, "requiredLease"},
+		{"/api/v1/transaction", `{"operations":[{"type":"push","queue":"q","leseId":"l"}]` + distinct.String() + `}`, "leseId"},
+		{"/streams/v1/cycle", cycle + strings.Repeat(`,"extra":0`, 100) + `,"lease_id":"l"}`, "lease_id"},
+	} {
+		if r := s.Post(c.path, c.body); assert.Equal(t, 400, r.Status, c.invalid) {
+			assert.Equal(t, c.invalid, r.Failure(t).Invalid)
+		}
+	}
+}
+
+func TestCycleWarnsOnceOfEachUnknownMember(t *testing.T) {
+	t.Parallel()
+	s, _ := apitest.NewStream(t)
+	for _, members := range []string{`"x":1,"y":1,"x":1`, `"consumer group":"g","x":1,"y":1`} {
+		r := s.Call("cycle", members)
+		assert.Equal(t, 200, r.Status, "%s: %s", members, r.Body)
+		assert.Equal(t, []string{`unknown member "x"`, `unknown member "y"`}, r.Header.Values("Regent-Warning"), members)
+	}
+}
+
+func TestConfigureRefusesSpellingsThatDisagree(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	for body, member := range map[string]string{
+		`{"queue-":1,"QUEUE":"q"}`:                      "queue",
+		`{"Queue":"q","QUEUE":"r"}`:                     "queue",
+		`{"queue":"q","Mode":"merge","MODE":"replace"}`: "mode",
+		`{"queue":"q","dry_run":true,"DryRun":false}`:   "dryRun",
+	} {
+		if r := ts.Post("/api/v1/configure", body); assert.Equal(t, 400, r.Status, body) {
+			assert.Equal(t, member+" is given twice", r.Failure(t).Text, body)
+		}
+	}
+	require.Zero(t, ts.QueryInt(`SELECT count(*) FROM queen.queues`))
+	require.Empty(t, ts.Configure(`{"Queue":"q","QUEUE":"q"}`).Warnings)
 }

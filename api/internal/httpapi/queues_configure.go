@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json/jsontext"
 	jsonv2 "encoding/json/v2"
@@ -73,11 +74,8 @@ func readConfigure(body []byte) (args db.ConfigureQueueParams, invalid *wire.Err
 	} else if top == nil {
 		return args, wire.BadRequest("bad body: it must be an object")
 	}
-	for key, value := range top {
-		if name, ok := input.Match(key, configureMembers...); ok && top[name] == nil {
-			delete(top, key)
-			top[name] = value
-		}
+	if invalid = respellMembers(top); invalid != nil {
+		return args, invalid
 	}
 	if top["queue"].Kind() != '"' {
 		return args, wire.BadField("queue", "is required")
@@ -111,6 +109,23 @@ func readConfigure(body []byte) (args db.ConfigureQueueParams, invalid *wire.Err
 	}
 	args.Options = options
 	return args, nil
+}
+
+// respellMembers gives the members of a configure request their documented names. Beside the documented spelling, another
+// one counts as an option. Without it, the spellings of a member must agree on its value.
+func respellMembers(top map[string]jsontext.Value) *wire.Error {
+	respelled := map[string]jsontext.Value{}
+	for key, value := range top {
+		if name, ok := input.Match(key, configureMembers...); ok && top[name] == nil {
+			if other := respelled[name]; other != nil && !bytes.Equal(other, value) {
+				return wire.BadField(name, "is given twice")
+			}
+			respelled[name] = value
+			delete(top, key)
+		}
+	}
+	maps.Copy(top, respelled)
+	return nil
 }
 
 func readMode(raw jsontext.Value) (*string, *wire.Error) {

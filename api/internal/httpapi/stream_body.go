@@ -47,7 +47,10 @@ func (in *streamCycleInput) read() (wire.StreamCycleRequest, error) {
 		return r, nil
 	}
 	// A member of one part of a cycle is only reported as misplaced if it stands at the top.
-	unknown := slices.Compact(otherMembers(in.RawBody, cycleTopMembers...))
+	unknown := slices.DeleteFunc(otherMembers(in.RawBody, cycleTopMembers...), func(name string) bool {
+		_, decoded := input.Match(name, cycleTopMembers...) // Decode also ignores spaces
+		return decoded
+	})
 	for _, name := range ignored {
 		if _, known := input.Member(name, cycleMembers...); !known && !slices.Contains(unknown, name) {
 			unknown = append(unknown, name)

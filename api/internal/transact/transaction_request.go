@@ -97,10 +97,12 @@ func ParseTransaction(body []byte, maxItems int) (*Transaction, error) {
 		Operations:     codec.List[codec.Raw]{Name: "operations", Each: t.addOperation},
 		RequiredLeases: codec.List[string]{Name: "requiredLeases", Each: t.addLease},
 	}
-	err := t.decode(codec.Position{}, codec.RepairAckErrors(body), &sent)
+	ignored, err := codec.Decode(codec.RepairAckErrors(body), &sent)
 	if err != nil {
 		return nil, err
 	}
+	// The operations may have filled the set, which must not hide a misspelled requiredLeases.
+	t.Unknown = append(ignored, t.Unknown...)
 	if t.rawKV, err = nonEmptyArray("kv", sent.KV); err != nil {
 		return nil, err
 	}
