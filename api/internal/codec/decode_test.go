@@ -1,6 +1,8 @@
 package codec
 
 import (
+	"fmt"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -110,4 +112,42 @@ func TestDecodeTakesExactlyOneObject(t *testing.T) {
 		_, _, err := decodeItems(body)
 		assert.EqualError(t, err, text, body)
 	}
+}
+
+func TestDecodedValuesOutliveTheBodyAndTheDecoder(t *testing.T) {
+	t.Parallel()
+	var items [20]testItem
+	var ignored [len(items)][]string
+	var body []byte // reused, as the server's buffers are
+	for i := range items {
+		body = fmt.Appendf(body[:0], `{"itemId":"%[1]d","payload":[%[1]d],"headers":{"h":"%[1]d"},"x%[1]d":0}`, i)
+		var err error
+		ignored[i], err = Decode(body, &items[i])
+		require.NoError(t, err)
+	}
+	for i, item := range items {
+		n := strconv.Itoa(i)
+		require.Equal(t, []any{n, Raw("[" + n + "]"), `{"h":"` + n + `"}`, []string{"x" + n}}, []any{*item.ItemID, item.Payload, *item.Headers.Text, ignored[i]})
+	}
+}
+
+func TestOneSpellingIsMatchedInEachKindOfObject(t *testing.T) {
+	t.Parallel()
+	items, ignored, err := decodeItems(`{"item_id":"top","items":[{"item_id":"a","parts":[{"item_id":"part"}]}]}`)
+	require.NoError(t, err)
+	require.Equal(t, []string{"item_id"}, ignored)
+	require.Equal(t, new("a"), items[0].ItemID)
+	require.Empty(t, items[0].Parts[0].Name)
+}
+
+func TestShortFirstElementReservesLittle(t *testing.T) {
+	t.Parallel()
+	var sent struct {
+		Items List[Raw] `json:"items"`
+	}
+	reserved := 0
+	sent.Items = List[Raw]{Each: func(Position, *Raw) error { return nil }, Reserve: func(n int) { reserved = n }}
+	_, err := Decode([]byte(`{"items":[0,"`+strings.Repeat("x", 100_000)+`"]}`), &sent)
+	require.NoError(t, err)
+	require.Equal(t, maxReserved, reserved)
 }
