@@ -87,6 +87,21 @@ BEGIN
     PERFORM pg_temp.is(pg_temp.state_of(v_old), 'canceled', 'after the end');
 END $$;
 
+-- The children of an earlier spawn, which the rewind keeps, are not canceled.
+DO $$
+DECLARE
+    v_ref text := pg_temp.start('twice');
+    v_kept text;
+    v_forgotten text;
+BEGIN
+    PERFORM pg_temp.spawn('twice', 'piece', '{1}', '{"delayMs": 3600000}');
+    PERFORM pg_temp.spawn('twice', 'piece', '{2}', '{"delayMs": 3600000}', p_name => 'second'), pg_temp.end_job('twice', 0, 'dlq');
+    v_kept := pg_temp.child(v_ref);
+    v_forgotten := queen.list_children_v1(v_ref, 'second') #>> '{children,0,reference}';
+    PERFORM pg_temp.rewind(v_ref, 'second'), pg_temp.run_checks();
+    PERFORM pg_temp.is(pg_temp.state_of(v_forgotten), 'canceled', 'forgotten'), pg_temp.is(pg_temp.state_of(v_kept), 'scheduled', 'kept');
+END $$;
+
 -- The job waits for the hooks of its forgotten children, also that of a dead letter. If it is canceled meanwhile, so does its own hook.
 DO $$
 DECLARE
