@@ -19,12 +19,14 @@ DECLARE
 BEGIN
     IF current_setting('transaction_isolation') <> 'read committed' THEN
         PERFORM queen._require_read_committed();
+    -- The short path completes the lease, or returns NULL if it declines.
     ELSIF cardinality(v_partition_ids) = 1 AND queen._complete_one(v_tenant, v_partition_ids[1], v_group, p_lease_id,
         p_offset => NULL, p_transaction_id => NULL) IS NOT NULL THEN
         v_timeout := set_config('lock_timeout', v_timeout, true);
         RETURN NEXT queen._ack_result(0, p_lease_released => true);
         RETURN;
     ELSIF cardinality(v_partition_ids) = 1 THEN
+        -- A worker may still send the outputs of these jobs.
         PERFORM queen._await_outputs(v_tenant, v_partition_ids[1], v_group, p_lease_id, p_last => NULL);
     END IF;
     FOREACH r_completion IN ARRAY queen._complete_leases(v_tenant, v_partition_ids,
@@ -36,6 +38,7 @@ BEGIN
             CONTINUE WHEN queen._owns_partition(v_tenant, v_partition_ids[r_completion.item + 1]) IS NOT TRUE;
             r_completion.error := 'invalid or expired lease';
         END IF;
+        -- A repeated ack of an open lease must fail, because another consumer may have completed the message.
         RETURN NEXT queen._refuse_repeat(
             queen._ack_result(v_item, r_completion.error, r_completion.lease_released, r_completion.noop, r_completion.conflated),
             p_lease_id);

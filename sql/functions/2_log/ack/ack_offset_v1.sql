@@ -37,6 +37,7 @@ BEGIN
         PERFORM queen._reserve_output(queen._current_tenant(), p_partition_id, v_group, p_offset, p_lease_id)
         WHERE v_output_follows = p_lease_id;
     END IF;
+    -- The earlier jobs of the lease are always awaited, and the one at p_offset only without the setting.
     PERFORM queen._await_outputs(queen._current_tenant(), p_partition_id, v_group, p_lease_id,
         p_last => CASE WHEN v_output_follows IS NULL THEN p_offset ELSE greatest(p_offset, 0) - 1 END);
     r_result := (queen._complete_leases(queen._current_tenant(), ARRAY[p_partition_id], ARRAY[v_group], ARRAY[p_lease_id],

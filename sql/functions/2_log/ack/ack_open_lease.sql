@@ -21,7 +21,7 @@ DECLARE
     v_owned boolean := p_tenant_id IS NULL OR queen._owns_partition(p_tenant_id, p_partition_id);
     v_last_offset bigint := (SELECT max(s.last_offset) FROM queen._lease_spans(p_lease_id, p_partition_id) s);
 BEGIN
-    IF v_owned IS NOT TRUE THEN
+    IF v_owned IS NOT TRUE THEN -- NULL means that the default tenant has named another's partition
         RETURN queen._completion_result(p_item,
             CASE WHEN NOT v_owned THEN 'partition not owned by tenant' ELSE 'consumer not found' END);
     ELSIF p_offset > v_last_offset THEN
@@ -32,7 +32,8 @@ BEGIN
     r_ack.lease_id := p_lease_id;
     r_ack.skip_locked := p_skip_locked;
     r_ack.allow_repeat := true;
-    -- The message at p_offset is included even if it has lost the lease, so that the result says so.
+    -- The message at p_offset is included even if it has lost the lease, so that the result says so. Without p_offset, the last
+    -- message serves for that if none has the lease.
     r_ack.offsets := ARRAY(
         SELECT m."offset" FROM queen._leased_messages(p_lease_id, p_partition_id, p_group) m
         WHERE (m."offset" >= p_offset) IS NOT TRUE);
@@ -41,7 +42,7 @@ BEGIN
     END IF;
     r_ack.statuses := array_fill(p_status, ARRAY[cardinality(r_ack.offsets)]);
     SELECT p_item, min(a.error), bool_or(a.lease_released), bool_or(a.noop),
-           count(*) FILTER (WHERE a.success AND NOT a.noop AND p_status = 'completed'), NULL::bigint
+           count(*) FILTER (WHERE a.success AND NOT a.noop AND p_status = 'completed') AS completed, NULL::bigint AS conflated
     INTO r_result
     FROM queen._ack_open_messages(r_ack) a
     HAVING count(*) > 0;

@@ -1,5 +1,8 @@
 /*
- * _apply_acks for a lease on open messages. Each item affects only its own message. A finished message has no row, so
+ * Applies the acks of one lease on open messages, for _apply_acks. Returns one result per item, or none if skip_locked
+ * has prevented it.
+ *
+ * Each item affects only its own message. A finished message has no row, so
  * a repeated ack cannot be told from one whose lease was lost long ago. It is a no-op only with allow_repeat, which a
  * caller that commits other work with the ack must not set.
  *
@@ -25,6 +28,7 @@ BEGIN
         SELECT array_agg(v_offsets[released.item]), array_agg(released.item) FILTER (WHERE released.dead_lettered)
         INTO v_applied_offsets, v_dead_lettered_items
         FROM queen._release_messages(ARRAY(
+            -- Of several items for one message, the first counts. Except with retry, one without an error takes the first of its group.
             SELECT DISTINCT ON (v_offsets[i]) ROW(i /* item */, r_ack.partition_id, r_ack.consumer_group, r_ack.lease_id, v_offsets[i],
                 coalesce(r_ack.transaction_ids[i], ''), v_statuses[i],
                 CASE WHEN v_statuses[i] = 'retry' THEN r_ack.errors[i] ELSE queen._text_of_item(r_ack.errors, i) END,
@@ -36,6 +40,7 @@ BEGIN
     IF 'completed' = ANY (v_statuses) THEN
         v_applied_offsets := v_applied_offsets || queen._complete_locked(r_ack, v_offsets);
     END IF;
+    -- The lease has ended if none of its messages is left.
     v_released := v_applied_offsets IS NOT NULL AND NOT EXISTS (
         SELECT FROM queen._leased_messages(r_ack.lease_id, r_ack.partition_id, r_ack.consumer_group));
     FOR i IN 1..cardinality(v_statuses) LOOP

@@ -22,7 +22,7 @@ DECLARE
     v_group text := coalesce(p_group, '__QUEUE_MODE__');
 BEGIN
     -- The usual ack completes a whole batch, and then needs none of the checks of log_ack_v2. The CASE tries that, and is true
-    -- if it has succeeded.
+    -- if it has succeeded. _whole_batches passes the lease on only if the ids are exactly those of its batch.
     IF (p_status = 'completed') IS TRUE AND v_count > 0 AND queen._is_list(p_transaction_ids)
        AND current_setting('transaction_isolation') = 'read committed'
        AND (CASE WHEN v_count = 1 AND p_transaction_ids[1] IS NOT NULL
@@ -46,6 +46,7 @@ BEGIN
               AND (queen._is_open_lease(p_lease_id) OR queen._may_be_worker(c.worker_name));
         END IF;
         RETURN QUERY
+        -- One group with all items. The status is cut to 16 characters, which is more than any valid one has.
         SELECT result.*
         FROM queen.log_ack_v2(ARRAY[p_partition_id], ARRAY[v_group], ARRAY[p_lease_id], ARRAY[v_count], p_transaction_ids,
             array_fill(left(p_status, 16), ARRAY[v_count]),

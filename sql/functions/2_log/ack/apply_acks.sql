@@ -25,6 +25,7 @@ BEGIN
         SELECT * INTO r_cursor FROM queen.log_consumers c
         WHERE c.partition_id = r_ack.partition_id AND c.consumer_group = r_ack.consumer_group
         FOR UPDATE SKIP LOCKED;
+        -- A cursor that exists is locked. A missing one is reported in step 2.
         IF NOT FOUND THEN
             PERFORM FROM queen.log_consumers c
             WHERE c.partition_id = r_ack.partition_id AND c.consumer_group = r_ack.consumer_group;
@@ -44,6 +45,7 @@ BEGIN
     END IF;
 
     -- 2. Answer an ack that repeats the last completion, or that does not have the lease.
+    -- A repetition names the lease that was completed last, and only completes messages that the cursor has passed.
     IF (r_ack.allow_repeat AND r_cursor.completed_lease_id = r_ack.lease_id COLLATE "C") IS TRUE
        AND 'completed' = ALL (v_statuses)
        AND true = ALL ((queen._resolve_ids(r_ack.partition_id, r_cursor.committed, r_cursor.committed, v_transaction_ids)).below)
@@ -82,6 +84,7 @@ BEGIN
     -- 4. Decide what the items do to the cursor, and store that.
     r_decision := queen._decide_acks(r_cursor, r_resolved.at, v_statuses, r_ack);
     IF r_decision.committed > r_cursor.committed OR r_decision.released THEN
+        -- A single item also completes the jobs before it, whose outputs their worker may still send.
         IF cardinality(v_transaction_ids) = 1 AND r_resolved.at[1] > r_cursor.committed + 1
             AND queen._may_be_worker(r_cursor.worker_name) THEN
             PERFORM queen._await_outputs(p_tenant_id => NULL, p_partition_id => r_ack.partition_id, p_group => r_ack.consumer_group,
@@ -89,6 +92,7 @@ BEGIN
         END IF;
         r_after := queen._acknowledge(r_cursor, r_ack, r_decision, r_resolved.at, v_statuses);
         IF r_after.retry_at IS NOT NULL THEN
+            -- If the queue has become unordered, the later messages need not wait for this back-off.
             PERFORM queen._leave_order(r_ack.partition_id, r_ack.consumer_group);
         END IF;
         IF r_cursor.retry_at > clock_timestamp() THEN

@@ -31,6 +31,7 @@ BEGIN
         PERFORM queen._raise('QN400', 'a consumer group must not be null', 'p_consumer_groups');
     ELSIF array_position(p_transaction_ids, NULL) IS NOT NULL THEN
         PERFORM queen._raise('QN400', 'a transaction id must not be null', 'p_transaction_ids');
+    -- The first test saves the conversion to lower case in the usual call.
     ELSIF NOT p_statuses <@ '{completed}'
        AND NOT queen._lower_all(p_statuses) <@ '{completed,failed,retry,unstarted,split,dlq}' THEN
         PERFORM queen._raise('QN400', 'a status must be completed, failed, retry, unstarted, split or dlq',

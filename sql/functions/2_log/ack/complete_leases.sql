@@ -3,6 +3,8 @@
  * completion. With p_skip_locked, an element whose cursor or message is locked has no row. Otherwise the call waits.
  * A NULL offset means the whole lease. p_from_worker means that no output of these messages can follow.
  *
+ * The arrays have an element for each lease. The rows are in no particular order, and item is the element's position, from 0.
+ *
  * Locks:     the cursors or open messages of the leases, FOR UPDATE. Where it waits, it takes the cursors in (partition, group)
  *            order, and the open messages after them.
  * Isolation: READ COMMITTED.
@@ -31,7 +33,7 @@ BEGIN
         IF v_lock_first THEN
             PERFORM queen._lock_leases(p_partition_ids, p_groups, p_lease_ids);
         END IF;
-        -- Usually all leases are of the first one's kind.
+        -- Try both kinds of lease. Usually all are of the first one's kind, and the second call is not needed.
         FOREACH v_is_open IN ARRAY ARRAY[v_is_open, NOT v_is_open] LOOP
             v_completions := v_completions || CASE WHEN v_is_open
                 THEN queen._complete_messages(p_tenant_id, p_partition_ids, p_groups, p_lease_ids, p_offsets)
@@ -57,7 +59,7 @@ BEGIN
                         p_offsets[i]) checked
                     WHERE checked.error IS NOT NULL OR checked.repeated);
             END IF;
-            IF r_completion.item IS NOT NULL THEN
+            IF r_completion.item IS NOT NULL THEN -- the element has an answer
                 v_completions := array_append(v_completions, r_completion);
                 PERFORM queen._end_awaiting(p_tenant_id, p_partition_ids[i], p_lease_ids[i], p_offsets[i]) WHERE p_from_worker;
             END IF;

@@ -2,6 +2,10 @@
  * Decides what an ack does to a cursor. The ack stops at the lowest item that is not completed; at one offset, dlq
  * precedes failed, retry, split and unstarted, in this order. Completed items below it advance the cursor. Other
  * statuses have no effect without a leased batch.
+ *
+ * p_offsets and p_statuses have an element for each item, and an offset is NULL if the item is not in the batch. In the result,
+ * committed and retries are the cursor's new position and count of failures. released means that the lease ends, and finished that the
+ * whole batch is completed or the item at the stop has failed for good.
  */
 CREATE OR REPLACE FUNCTION queen._decide_acks(
     r_cursor queen.log_consumers,
@@ -38,6 +42,7 @@ BEGIN
     END IF;
     r_decision.released := true;
     r_decision.canceled := queen._is_canceled(r_cursor.partition_id, r_cursor.consumer_group, r_decision.stop_offset);
+    -- These count no failure. The next pop drops a canceled message.
     IF r_decision.stop_status IN ('retry', 'split', 'unstarted') OR r_decision.canceled THEN
         RETURN r_decision;
     ELSIF r_decision.stop_status = 'failed' THEN
@@ -52,13 +57,14 @@ BEGIN
             r_decision.retries := 0;
         END IF;
         r_decision.backoff_ms := queen._backoff_ms(r_queue, r_decision.retries);
+        -- Retry it, unless no retry is left or the retry would be due after the job's expiry.
         IF queen._has_retries(r_queue, r_decision.retries) AND NOT queen._is_too_late(r_cursor.partition_id, r_cursor.consumer_group,
             r_decision.stop_offset, coalesce(queen._retry_time(r_ack, r_decision.stop_item, r_decision.backoff_ms), clock_timestamp())) THEN
             r_decision.retries := r_decision.retries + 1;
             RETURN r_decision;
         END IF;
         r_decision.dead_lettered := queen._keeps_dead_letters(r_queue);
-    ELSE
+    ELSE -- the status is dlq
         r_decision.dead_lettered := true;
     END IF;
     -- The message has failed for good, so the cursor passes it.

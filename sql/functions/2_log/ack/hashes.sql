@@ -28,14 +28,14 @@ LANGUAGE sql STABLE AS $$
     FROM queen.log_txns x
     WHERE x.partition_id = p_partition_id AND x.base_offset <= p_to AND x.base_offset >= (
         SELECT y.base_offset FROM queen.log_txns y
-        WHERE y.partition_id = p_partition_id AND y.base_offset BETWEEN p_from - 999 AND p_from
+        WHERE y.partition_id = p_partition_id AND y.base_offset BETWEEN p_from - 999 AND p_from -- a row has at most 1,000 hashes
         ORDER BY y.base_offset DESC LIMIT 1)
     ORDER BY x.base_offset
 $$;
 
 -- Returns every hash and offset of a leased batch, from the sidecar or, where that is purged, from the segments.
--- Without a lease it covers 1000 sidecar rows above the cursor. gone marks frames removed by compaction, and
--- those that p_group does not receive.
+-- Without a lease, p_batch_end is NULL, and it covers 1000 sidecar rows above the cursor. gone marks frames removed by compaction,
+-- and those that p_group does not receive.
 CREATE OR REPLACE FUNCTION queen._span_occurrences(
     p_partition_id uuid,
     p_committed bigint,
@@ -50,13 +50,16 @@ DECLARE
         SELECT p.removed_frames > 0 OR p.restricted_to > p_committed FROM queen.log_partitions p
         WHERE p.id = p_partition_id);
 BEGIN
+    -- The sidecar row that has the first offset after the cursor.
     v_first_base := (
         SELECT c.base_offset FROM queen.log_txns c
         WHERE c.partition_id = p_partition_id AND c.base_offset <= p_committed + 1
         ORDER BY c.base_offset DESC LIMIT 1);
     RETURN QUERY
-    SELECT frame.hash, sidecar.base_offset + frame.ord - 1, coalesce(sidecar.base_offset + frame.ord - 1 <> ALL (sidecar.kept), false)
+    SELECT frame.hash, sidecar.base_offset + frame.ord - 1 AS at,
+        coalesce(sidecar.base_offset + frame.ord - 1 <> ALL (sidecar.kept), false) AS gone
     FROM (
+        -- kept has the offsets that the segment still has for the group, or is NULL if it has all.
         SELECT x.base_offset, x.hashes, CASE WHEN v_has_gaps THEN (
                    SELECT CASE WHEN s.only_group <> p_group THEN '{}' ELSE s.offsets END FROM queen.log_segments s
                    WHERE s.partition_id = x.partition_id AND s.base_offset = x.base_offset) END AS kept
@@ -73,10 +76,10 @@ BEGIN
     IF p_batch_end IS NULL THEN
         RETURN;
     END IF;
-    -- The segments whose sidecar rows have been purged.
+    -- The segments whose sidecar rows have been purged. A message without a stored transaction id has its generated id as one.
     RETURN QUERY
     SELECT hashtextextended(coalesce(frame.txn, queen._frame_id(s.id_base, frame.at - s.base_offset)::text) COLLATE "C",
-        v_seed), frame.at, (s.only_group <> p_group) IS TRUE
+        v_seed) AS hash, frame.at, (s.only_group <> p_group) IS TRUE AS gone
     FROM queen.log_segments s
     CROSS JOIN LATERAL (
         SELECT u.txn, coalesce(u.at, s.base_offset + u.ord - 1) AS at

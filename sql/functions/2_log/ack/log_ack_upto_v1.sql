@@ -27,10 +27,11 @@ BEGIN
     ELSE
         v_rows := queen._release_leases(p_partition_ids, p_consumer_groups, p_lease_ids, p_offsets);
     END IF;
-    -- Unlike log_complete_v1, this function rejects a lease that has been completed.
+    -- Unlike log_complete_v1, this function rejects a lease that has been completed. A no-op remains one only for an offset that was
+    -- already completed in an ordered lease that goes on.
     RETURN QUERY
-    SELECT completion.item, verdict.error IS NULL, verdict.error, completion.lease_released, false,
-        completion.noop AND verdict.error IS NULL, completion.conflated
+    SELECT completion.item, verdict.error IS NULL AS success, verdict.error, completion.lease_released, false AS dlq,
+        completion.noop AND verdict.error IS NULL AS noop, completion.conflated
     FROM unnest(v_rows) completion
     CROSS JOIN LATERAL (
         SELECT CASE WHEN NOT completion.noop THEN completion.error

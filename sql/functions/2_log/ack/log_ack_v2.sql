@@ -3,6 +3,10 @@
  * (p_partition_ids[g], p_consumer_groups[g], p_lease_ids[g]). A NULL or empty lease id means none. With p_skip_locked,
  * groups whose cursor is locked return no rows and must be sent again.
  *
+ * With p_counts = {2, 1}, for example, items 1 and 2 belong to the first lease and item 3 to the second. The arrays from
+ * p_transaction_ids on have an element for each item. With p_require_lease, an ack without a lease id fails while a lease is active.
+ * The result has a row for each item, in no particular order, and numbers them from 0.
+ *
  * Locks:     cursors in (partition, group) order, FOR UPDATE, each before its open messages. A completion of open messages locks
  *            only those. Never a partition row.
  * Isolation: READ COMMITTED only.
@@ -37,9 +41,9 @@ DECLARE
     v_items integer := cardinality(p_transaction_ids);
     v_ends integer[]; -- the position of each group's last item
     v_was_skipped boolean := false; -- the cursor of r_ack was locked
-    v_touched_ids uuid[] := '{}'::uuid[];
+    v_touched_ids uuid[] := '{}'::uuid[]; -- the partitions and consumer groups whose activity is recorded at the end
     v_touched_groups text[] := '{}'::text[];
-    v_answered_groups integer[] := '{}'::integer[];
+    v_answered_groups integer[] := '{}'::integer[]; -- counted from 1
 BEGIN
     PERFORM queen._check_ack(p_partition_ids, p_consumer_groups, p_lease_ids, p_counts, p_transaction_ids, p_statuses,
         p_errors);
@@ -79,6 +83,7 @@ BEGIN
             p_offsets => NULL, p_from_worker => false)
         LOOP
             v_answered_groups := array_append(v_answered_groups, r_completion.item + 1);
+            -- r_completion.item is the group, counted from 0. Answer each of its items.
             FOR i IN v_ends[r_completion.item + 1] - p_counts[r_completion.item + 1]..v_ends[r_completion.item + 1] - 1 LOOP
                 RETURN NEXT queen._ack_result(i, p_lease_released => true);
             END LOOP;

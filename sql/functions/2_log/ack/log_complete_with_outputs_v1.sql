@@ -1,5 +1,6 @@
 /*
- * Calls log_complete_v1, and stores the outputs of the messages that it completes. p_outputs is as in _accept_outputs.
+ * Calls log_complete_v1, and stores the outputs of the messages that it completes. p_outputs is an array of objects with
+ * the members partition_id, consumer_group, lease_id, offset, output or error, and item, the position of the completion from 0.
  *
  * Locks:     the cursors or open messages of the leases; then the key-value rows of the outputs, for which it waits 200 ms.
  * Isolation: READ COMMITTED only.

@@ -25,6 +25,7 @@ BEGIN
     ELSIF p_retry_after_ms < 0 THEN
         PERFORM queen._raise('QN400', 'p_retry_after_ms must not be negative', 'p_retry_after_ms');
     END IF;
+    -- One group, with the failed items followed by the unstarted ones, whose delay of -1 means none.
     RETURN QUERY SELECT * FROM queen.log_ack_v2(ARRAY[p_partition_id], ARRAY[coalesce(p_group, '__QUEUE_MODE__')],
         ARRAY[p_lease_id], ARRAY[v_count + v_unstarted], p_transaction_ids || p_unstarted_ids,
         array_fill(p_status, ARRAY[v_count]) || array_fill('unstarted'::text, ARRAY[v_unstarted]),

@@ -13,6 +13,7 @@ BEGIN
         ORDER BY m."offset" FOR UPDATE;
         RETURN true;
     END IF;
+    -- Each subquery locks its row, and is NULL if another transaction has it.
     RETURN NOT EXISTS (
         SELECT FROM queen.log_consumers c
         WHERE c.partition_id = r_ack.partition_id AND c.consumer_group = r_ack.consumer_group AND p_cursor
@@ -41,7 +42,7 @@ DECLARE
     v_lease_offsets bigint[];
 BEGIN
     FOR i IN 1..cardinality(r_ack.statuses) LOOP
-        IF r_ack.offsets[i] >= 0 THEN
+        IF r_ack.offsets[i] >= 0 THEN -- the item names its offset
             v_found[i] := CASE WHEN r_ack.offsets[i] <@ v_spans THEN r_ack.offsets[i] END;
             CONTINUE;
         ELSIF v_item_hashes IS NULL THEN -- the first item that has only an id
@@ -51,6 +52,7 @@ BEGIN
                 SELECT occurrence.hash, occurrence.at
                 FROM unnest(v_spans) span
                 CROSS JOIN LATERAL queen._span_occurrences(r_ack.partition_id, lower(span) - 1, upper(span) - 1) occurrence
+                -- The messages that still have the lease come first.
                 ORDER BY occurrence.at NOT IN (
                     SELECT m."offset" FROM queen._leased_messages(r_ack.lease_id, r_ack.partition_id,
                         r_ack.consumer_group) m), occurrence.at
@@ -79,6 +81,7 @@ DECLARE
         SELECT c.committed FROM queen.log_consumers c
         WHERE c.partition_id = r_ack.partition_id AND c.consumer_group = r_ack.consumer_group);
 BEGIN
+    -- A message that was handed out and is no longer open is finished.
     IF p_may_repeat AND p_offset <= v_committed AND NOT EXISTS (
         SELECT FROM queen.log_open_messages m
         WHERE m.partition_id = r_ack.partition_id AND m.consumer_group = r_ack.consumer_group AND m."offset" = p_offset) THEN

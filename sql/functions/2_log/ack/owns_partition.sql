@@ -11,7 +11,7 @@ BEGIN
     SELECT o.tenant_id INTO v_owner FROM queen._owner(p_partition_id) o;
     IF v_owner = p_tenant_id THEN
         RETURN true;
-    ELSIF p_tenant_id <> '00000000-0000-0000-0000-000000000001' THEN
+    ELSIF p_tenant_id <> '00000000-0000-0000-0000-000000000001' THEN -- the id of the default tenant
         RETURN false;
     END IF;
     RETURN CASE WHEN NOT FOUND THEN true END;

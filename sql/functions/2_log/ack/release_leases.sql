@@ -13,6 +13,7 @@ DECLARE
     r_ack queen._ack_request;
     v_released integer[];
 BEGIN
+    -- Open leases of one message are released together, as an ack in which each is a group with one item. The loop does the others.
     r_ack.statuses := array_fill('retry'::text, ARRAY[v_count]);
     r_ack.offsets := p_offsets;
     v_released := ARRAY(

@@ -32,7 +32,8 @@ BEGIN
         ) needed
         WHERE (SELECT o.tenant_id = coalesce(p_tenant_id, o.tenant_id) FROM queen._owner(needed.id) o);
     END IF;
-    -- Only the first group of a lease takes part, so that a later one cannot overtake it.
+    -- singles has the groups that qualify, with the position of their item and the offset of their message. locked has those of their
+    -- cursors that could be locked. Only the first group of a lease takes part, so that a later one cannot overtake it.
     WITH singles AS MATERIALIZED (
         SELECT earliest.group_number, earliest.id, earliest.consumer_group, earliest.item,
             queen._lease_first(p_lease_ids[earliest.group_number]) AS at
@@ -55,7 +56,7 @@ BEGIN
               AND o.tenant_id = coalesce(p_tenant_id, o.tenant_id)
             FOR UPDATE SKIP LOCKED) cursors
     )
-    SELECT array_agg(ROW(s.group_number, s.id, s.consumer_group, p_lease_ids[s.group_number], s.at,
+    SELECT array_agg(ROW(s.group_number /* item */, s.id, s.consumer_group, p_lease_ids[s.group_number], s.at /* offset */,
             coalesce(r_ack.transaction_ids[s.item], ''), v_statuses[s.item], r_ack.errors[s.item], nullif(r_ack.stacks[s.item], ''),
             r_ack.retry_after_ms[s.item], r_ack.default_retry_after_ms[s.item], r_ack.retry_after_seconds[s.item])::queen._release),
         ARRAY(SELECT l.id FROM locked l), ARRAY(SELECT l.consumer_group FROM locked l)

@@ -3,6 +3,9 @@
  * the cursor. The kth repetition of an id matches its kth occurrence. For an id outside the span, at is NULL and below
  * tells whether the cursor has passed it.
  *
+ * For example, if the offsets 10 to 12 have the ids a, b and a, then the ids {a, a, c} give at = {10, 12, NULL}. p_batch_end is NULL
+ * without a lease.
+ *
  * Locks:     the caller holds the cursor.
  * Bounds:    the leased batch, or without a lease 1000 sidecar rows above the cursor; if an id is missing, 1000 more below it.
  */
@@ -52,6 +55,7 @@ BEGIN
         ) stored ON stored.hash = wanted.hash AND stored.repetition = wanted.repetition
     ) matched;
     IF array_position(v_found, NULL) IS NOT NULL THEN
+        -- Look for the missing ids at and below the cursor.
         SELECT array_agg(DISTINCT b.hash) INTO v_passed_hashes
         FROM (
             -- The row that contains the cursor counts only up to the cursor.
@@ -88,6 +92,7 @@ BEGIN
     at := r_last.at;
     below := r_last.below;
     IF array_position(at, NULL) IS NOT NULL THEN
+        -- An empty span only tells which ids the cursor has passed.
         r_past := queen._resolve_ids(p_partition_id, p_committed, p_committed, p_ids);
         below := ARRAY(
             SELECT u.at IS NULL AND u.below FROM unnest(r_last.at, r_past.below) WITH ORDINALITY u (at, below, ord)
@@ -106,7 +111,7 @@ CREATE OR REPLACE FUNCTION queen._resolve_offsets(
 LANGUAGE plpgsql IMMUTABLE AS $$
 BEGIN
     FOR i IN 1..cardinality(p_offsets) LOOP
-        CONTINUE WHEN (p_offsets[i] >= 0) IS NOT TRUE;
+        CONTINUE WHEN (p_offsets[i] >= 0) IS NOT TRUE; -- NULL and -1 mean that the item names none
         at[i] := CASE WHEN p_offsets[i] BETWEEN r_cursor.committed + 1 AND r_cursor.batch_end THEN p_offsets[i] END;
         below[i] := p_offsets[i] <= r_cursor.committed;
     END LOOP;

@@ -11,6 +11,7 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT ROW(p_item, p_error IS NULL, p_error, p_lease_released, p_dlq, p_noop, p_conflated)::queen.ack_row
 $$;
 
+-- p_completed is the number of completed messages, and p_conflated that of the messages which they have replaced.
 CREATE OR REPLACE FUNCTION queen._completion_result(
     p_item integer,
     p_error text DEFAULT NULL,

@@ -17,6 +17,7 @@ DECLARE
 BEGIN
     RETURN ARRAY(
         SELECT (
+            -- The lease's id, if the group has as many items as the batch, all of them completed, and their hashes match in order.
             SELECT c.worker_id FROM queen.log_consumers c
             WHERE c.partition_id = acked.id AND c.consumer_group = acked.consumer_group AND c.worker_id = acked.lease_id COLLATE "C"
               AND NOT c.lease_conflated AND c.batch_end - c.committed = acked.last_item - acked.first_item + 1

@@ -1,5 +1,5 @@
 -- A hold keeps a group from receiving messages until a given time, from all partitions or from one. The first kind refuses
--- pops as an empty bucket does, and the second blocks a cursor as partitionRate does. While a group has a row in held_groups,
+-- pops as a rate limit does, and the second blocks a cursor as partitionRate does. While a group has a row in held_groups,
 -- it counts as having controls, so no short path applies. 2_log/controls/change_holds.sql sets, lifts and deletes holds.
 
 -- Returns the end of a group's latest hold on all partitions, which may have passed, or NULL.
@@ -27,7 +27,7 @@ BEGIN
             ORDER BY h.held_until LIMIT 1000) held);
 END $$;
 
--- Returns the member holds of get_group_controls_v1, or NULL if the group has no row in held_groups.
+-- Returns the JSON member "holds" of get_group_controls_v1, or NULL if the group has no row in held_groups.
 CREATE OR REPLACE FUNCTION queen._holds_document(p_queue_id uuid, p_group text) RETURNS json
 LANGUAGE plpgsql STABLE AS $$
 DECLARE

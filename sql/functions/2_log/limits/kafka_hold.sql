@@ -4,6 +4,7 @@
 -- Returns the element of queues.kafka_group_hashes for a group. Hashes keep the row small, because every pop reads it.
 CREATE OR REPLACE FUNCTION queen._kafka_group_hash(p_group text) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    -- 195 is the seed. The hashes are stored, so it must not change.
     SELECT hashtextextended(p_group COLLATE "C", 195)
 $$;
 

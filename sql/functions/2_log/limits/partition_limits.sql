@@ -1,5 +1,9 @@
 -- partitionRate and partitionConcurrency keep their state on the cursor, whose lock every pop holds anyway. A partition
 -- at a limit counts as blocked, like one in a back-off, so scans and servers pass over it.
+--
+-- partitionRate is a bucket that holds rate_messages tokens and refills in rate_seconds; each delivery takes one. The cursor had
+-- rate_tokens at rate_counted_at, and NULL means a full bucket. For partitionConcurrency, counted_leases lists the ids of the leases
+-- on its open messages, some of which may have ended.
 
 -- Returns a cursor's stored tokens, or NULL if they are left from a limit that was removed. While the clock is behind
 -- rate_added_at, they all count, because nothing would otherwise be limited. The function is inlined.
@@ -47,6 +51,7 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._refund_partition(r_cursor queen.log_consumers, p_messages bigint) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
+    -- The amount is negative, because it is given back. worker_id is the id of the lease.
     PERFORM queen._spend_partition_tokens(l, r_cursor.partition_id, -greatest(p_messages
         - CASE WHEN queen._is_open_lease(r_cursor.worker_id)
             THEN greatest(date_part('epoch', clock_timestamp() - r_cursor.lease_acquired_at) - 1, 0)
@@ -70,6 +75,9 @@ END $$;
  * Returns when a cursor will be below its limits at the latest, or NULL. A lease usually ends sooner. A bucket from the
  * future does not block, so that a pop can correct it. With p_may_be_held, a hold on the partition counts as a limit.
  *
+ * p_tokens, p_counted_at and p_leases are the cursor's rate_tokens, rate_counted_at and counted_leases. A bucket is from the future if
+ * the clock has stepped back by more than a minute since it was counted.
+ *
  * Bounds:    one index lookup for each counted lease, if there are as many as the limit.
  */
 CREATE OR REPLACE FUNCTION queen._limited_until(
@@ -88,6 +96,7 @@ DECLARE
 BEGIN
     SELECT * INTO r_controls FROM queen.partition_controls l WHERE l.queue_id = p_queue_id AND l.consumer_group = p_group;
     IF cardinality(p_leases) >= r_controls.concurrency THEN
+        -- With a limit of n, fewer than n leases are left once the nth latest has expired.
         SELECT l.expires_at INTO v_until
         FROM unnest(p_leases) u (id) CROSS JOIN LATERAL queen._held_lease(u.id, p_partition_id, p_group) l
         ORDER BY 1 DESC OFFSET r_controls.concurrency - 1 LIMIT 1;

@@ -1,3 +1,7 @@
+-- Under a rate limit, each delivered message takes a token from the group's bucket (tokens.sql). The bucket's column taken counts all
+-- tokens that pops have taken. A lease's token_position is that count after its pop, so the difference is what later pops have taken. A
+-- group without a bucket gets no row in group_refunds, and _refund_partition returns the tokens of partitionRate at once.
+
 -- A message that is released unstarted returns its token. An ack only records the refund, and the next pop applies it.
 -- Acks therefore never wait for the bucket, and one in an open transaction does not keep it from the pops.
 
@@ -21,6 +25,7 @@ DECLARE
     v_tokens bigint;
 BEGIN
     WITH items AS (
+        -- at is the item's offset. A delay of NULL or -1 means none.
         SELECT u.at, u.status = 'unstarted' AND (u.delay >= 0) IS NOT TRUE AS unstarted
         FROM unnest(p_offsets, p_statuses, p_retry_after_ms) u (at, status, delay)
     )
@@ -62,6 +67,8 @@ END $$;
  * unacknowledged message keeps its token, unless p_messages shows that the handler has acknowledged its own. The lease
  * gets no further refund.
  *
+ * p_messages is the number of messages at the end of the batch that the consumer will not start.
+ *
  * Locks:     the caller holds the cursor.
  * Bounds:    the segments of the batch.
  */
@@ -71,6 +78,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_tokens bigint;
 BEGIN
+    -- count(*) is the number of unacknowledged messages. A cursor that has reached attempt_offset has had an ack in this lease.
     SELECT CASE WHEN p_messages = count(*) AND r_cursor.committed >= r_cursor.attempt_offset THEN p_messages
         ELSE least(p_messages, greatest(count(*) - 1, 0)) END
     INTO v_tokens
@@ -94,6 +102,9 @@ END $$;
  * A refund fills the bucket no further than its size minus the tokens that later pops have taken and not returned.
  * Without that rule, a consumer could hold a whole bucket until it has refilled and been emptied again, and then return
  * it for a second burst. Applied refunds are kept for this calculation. Forgetting one only makes others smaller.
+ *
+ * For example, a bucket of 100 gave 100 tokens to one pop and, after a refill, 70 to later ones. If the first pop now returns all of
+ * its tokens, the bucket is filled up to 30.
  *
  * Locks:     the caller holds the bucket's lock.
  * Bounds:    the new refunds, and 1000 applied ones for each pop that they belong to.
@@ -123,6 +134,7 @@ BEGIN
             r_controls.rate_messages - greatest(b.taken - r_refund.token_position - r_refund.returned_later, 0)))
         WHERE b.queue_id = r_controls.queue_id AND b.consumer_group = r_controls.consumer_group;
     END LOOP;
+    -- Keep the newest 1,000 applied refunds at most.
     DELETE FROM queen.group_refunds f
     WHERE f.queue_id = r_controls.queue_id AND f.consumer_group = r_controls.consumer_group AND f.applied
       AND f.token_position <= (

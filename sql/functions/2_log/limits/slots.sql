@@ -21,12 +21,16 @@ $$;
  * After the limit has been lowered, leases may still hold slots above it. As many of the lowest free slots then stay
  * unused. All pops leave out the same ones, so together they keep to the limit.
  *
+ * A slot gets its row when it is first used. With a limit of 6, a row for slot 2 that is in use and one for slot 4 that is free, the
+ * result is (1, 2), (3, 4), (4, 4), (5, NULL) and (6, NULL).
+ *
  * Bounds:    one index lookup for each slot up to the last that is fetched.
  */
 CREATE OR REPLACE FUNCTION queen._usable_slots(r_controls queen.group_controls, p_now timestamptz)
 RETURNS TABLE (slot integer, next_row integer)
 LANGUAGE sql STABLE AS $$
-    -- A slot without a row is free, so each row also stands for the numbers since the previous one.
+    -- A slot without a row is free, so each row also stands for the numbers since the previous one. The series includes the row's
+    -- own slot unless that is in use. The window has no ORDER BY, so lag takes the rows in the order of listed, without a sort.
     SELECT generate_series(lag(listed.slot, 1, 0) OVER (ROWS CURRENT ROW) + 1, listed.slot - listed.in_use::integer),
            nullif(listed.slot, r_controls.max_concurrency + 1)
     FROM (
@@ -34,7 +38,7 @@ LANGUAGE sql STABLE AS $$
          FROM queen._slot_holders(r_controls.queue_id, r_controls.consumer_group) holder
          WHERE holder.slot <= r_controls.max_concurrency ORDER BY holder.slot)
         UNION ALL
-        SELECT r_controls.max_concurrency + 1, true
+        SELECT r_controls.max_concurrency + 1, true -- an extra row, which stands for the slots after the last real one
     ) listed
     OFFSET (
         SELECT count(*) FROM queen._slot_holders(r_controls.queue_id, r_controls.consumer_group) holder
@@ -65,6 +69,9 @@ BEGIN
     FOR r_usable IN SELECT u.slot, u.next_row FROM queen._usable_slots(r_controls, v_now) u LOOP
         EXIT WHEN cardinality(v_slots) >= p_wanted;
         IF r_usable.slot IS DISTINCT FROM r_usable.next_row THEN -- the slot has no row yet
+            -- An advisory lock replaces the row lock. Slot 0 does not exist, and its lock stands for all slots without a row. A pop
+            -- takes that one instead once it has 48 advisory locks; see _count_lock. The result is false if another pop has this slot,
+            -- and NULL if the lock for all is unavailable.
             v_locked := queen._try_lock_member(queen._slot_lock(v_queue_id, v_group, 0),
                 queen._slot_lock(v_queue_id, v_group, r_usable.slot), 48);
             EXIT WHEN v_locked IS NULL AND r_usable.next_row IS NULL; -- no further slot can be locked either
@@ -99,17 +106,20 @@ BEGIN
     IF queen._is_open_lease(p_lease_id) THEN
         RETURN NOT EXISTS (
             SELECT FROM queen._leased_messages(p_lease_id, p_partition_id, p_group) m
+            -- The subquery is true for a lease that has been extended, and NULL for a locked row.
             WHERE (SELECT x.due_at > clock_timestamp() FROM queen.log_open_messages x
                    WHERE x.partition_id = m.partition_id AND x.consumer_group = m.consumer_group AND x."offset" = m."offset"
                    FOR UPDATE SKIP LOCKED) IS NOT FALSE);
     END IF;
     RETURN (
+        -- A locked cursor gives NULL, so its lease does not count as ended.
         SELECT c.lease_expires_at > clock_timestamp() FROM queen.log_consumers c
         WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group FOR UPDATE SKIP LOCKED) IS FALSE;
 END $$;
 
 /*
- * Locks and returns up to p_wanted slots that are certainly free.
+ * Locks and returns slots that are certainly free: p_wanted of them, or fewer if it finds no more in three tries. After a repeated
+ * try it can also return more. The caller fills only as many as it has leases.
  *
  * Locks:     the rows of the slots, or advisory locks for those without a row; the cursors or open messages of the expired leases
  *            in them. Never waits.
@@ -127,11 +137,13 @@ BEGIN
             SELECT holder.slot FROM queen._slot_holders(r_controls.queue_id, r_controls.consumer_group) holder
             WHERE holder.slot BETWEEN v_slots[1] AND v_slots[cardinality(v_slots)]
               AND holder.slot = v_slots[width_bucket(holder.slot, v_slots)] -- a binary search
-              AND CASE WHEN holder.expires_at IS NULL THEN false WHEN holder.expires_at > clock_timestamp() THEN true
+              AND CASE WHEN holder.expires_at IS NULL THEN false -- the lease has been completed or replaced
+                  WHEN holder.expires_at > clock_timestamp() THEN true
                   ELSE NOT queen._has_ended(holder.lease_id, holder.partition_id, r_controls.consumer_group) END);
         IF v_taken = '{}' THEN
             RETURN v_slots;
         END IF;
+        -- A slot whose expired lease is being extended still looks free, so the next try may get it again and needs others too.
         p_wanted := p_wanted + cardinality(v_taken);
         v_slots := ARRAY(SELECT s FROM unnest(v_slots) s WHERE s <> ALL (v_taken));
     END LOOP;

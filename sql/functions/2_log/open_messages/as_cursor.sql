@@ -1,6 +1,8 @@
 -- The rules for crashes and the reports are written for a cursor. An open message follows them as a cursor with a
 -- batch of one, so both kinds of queue treat a single message alike.
 
+-- Returns such a cursor, which stands just before the message. worker_id is the id of the lease. The columns that end in _offset or _to
+-- tell which message a counter or an error belongs to, so all of them get this one's offset.
 CREATE OR REPLACE FUNCTION queen._as_cursor(r_message queen.log_open_messages) RETURNS queen.log_consumers
 LANGUAGE plpgsql IMMUTABLE AS $$
 DECLARE

@@ -2,6 +2,9 @@
  * Validates the option ordered against the others. When it is turned off, also lets the messages behind a back-off go on.
  * When it is turned on for a task, records the time.
  *
+ * r_before is the queue before the change, and r_queue after it. ordered_at is the time at which a task (records_completions) became
+ * ordered; while it is set, the task's earlier jobs stay independent.
+ *
  * Locks:     the caller holds the queue row. Then the cursors that have a lease or a back-off, FOR UPDATE.
  * Isolation: READ COMMITTED.
  * Bounds:    the cursors in _searched_partitions, if ordered, numberedPartitions or cleanupPolicy changes.
@@ -20,6 +23,7 @@ BEGIN
        AND r_queue.numbered_partitions = 0 AND r_queue.cleanup_policy = 'delete' THEN
         UPDATE queen.queues q SET ordered_at = clock_timestamp() WHERE q.id = r_queue.id;
     END IF;
+    -- Find an option that needs order, preferably one that this change sets.
     SELECT n.* INTO r_needs
     FROM (VALUES
         ('numberedPartitions', 'a Kafka group keeps one position for each partition', r_queue.numbered_partitions > 0,
@@ -33,6 +37,7 @@ BEGIN
         PERFORM queen._raise('QN400', format('ordered cannot be false together with this %s, because %s', r_needs.option,
             r_needs.reason), CASE WHEN r_before.ordered THEN 'ordered' ELSE r_needs.option END);
     ELSIF FOUND AND NOT r_needs.was_set THEN
+        -- Such an option is new. It is refused if any group still has open messages.
         PERFORM queen._raise('QN400', format('%s cannot be set until group %s has finished the messages that it received '
             'while the queue was unordered', r_needs.option, to_json(min(c.consumer_group))), r_needs.option)
         FROM queen.log_consumers c
@@ -40,6 +45,7 @@ BEGIN
           AND queen._first_due(c.partition_id, c.consumer_group, c.next_due) IS NOT NULL
         HAVING count(*) > 0;
     ELSIF r_before.ordered AND NOT r_queue.ordered THEN
+        -- Order is being turned off.
         IF to_regnamespace('queen_streams') IS NOT NULL THEN
             SELECT min(s.name) INTO v_query FROM queen_streams.queries s
             WHERE s.tenant_id = r_queue.tenant_id AND s.source_queue = r_queue.name;
@@ -67,6 +73,7 @@ CREATE OR REPLACE FUNCTION queen._is_unordered(p_partition_id uuid, p_group text
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN (
+        -- The first case is an unordered queue, and the second a task that has become ordered. Anything else gives NULL.
         SELECT CASE WHEN NOT q.ordered AND p_group <> queen._feed_group(q.feed_queue) COLLATE "C"
             THEN NOT queen._conflates(q.id, p_group)
             WHEN q.ordered_at IS NOT NULL AND p_group = '__QUEUE_MODE__' AND p.name <> 'Default' AND queen._is_default_or_spread(p.name)

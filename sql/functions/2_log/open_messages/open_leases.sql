@@ -5,6 +5,14 @@
 -- number and, like _draw_lease_id, the start of the partition id, so that acks and extensions find their rows by the
 -- primary key. The number is 0 if the lease has several runs of offsets, which log_lease_members then lists.
 -- api/internal/waiting/rows.go reads the same format. All functions in this file are inlined.
+--
+-- This is a lease on 3 offsets from 300 (hexadecimal 12c) on, in a partition whose id begins with 0194aabb-cc:
+--
+--   00000000-012c-8003-9f3a-510194aabbcc
+--   00000000-012c                          the first offset, 48 bits
+--                 8003                     the version 8, and the number of offsets in 12 bits
+--                      9f3a-51             the variant, and 22 random bits
+--                             0194aabbcc   the partition
 
 -- Returns a new id. 32768 sets the version of the UUID, and 8388608 its variant.
 CREATE OR REPLACE FUNCTION queen._draw_open_lease_id(p_partition_id uuid, p_first bigint, p_length bigint) RETURNS text
@@ -42,6 +50,7 @@ $$;
 -- which differs only in the offset. A pop thus reads a segment once for any number of leases.
 CREATE OR REPLACE FUNCTION queen._message_lease(p_slice_lease text, p_offset bigint) RETURNS text
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    -- Bytes 3 to 8 of the offset replace the first 13 characters of the id. The other 23 stay.
     SELECT CASE WHEN queen._is_single_lease(p_slice_lease)
         THEN encode(substr(int8send(p_offset), 3, 4), 'hex') || '-' || encode(substr(int8send(p_offset), 7), 'hex')
             || right(p_slice_lease, 23)
@@ -82,6 +91,7 @@ $$;
 CREATE OR REPLACE FUNCTION queen._held_lease(p_lease_id text, p_partition_id uuid, p_group text)
 RETURNS TABLE (expires_at timestamptz, acquired_at timestamptz, locker xid)
 LANGUAGE sql STABLE AS $$
+    -- A lease on a cursor has its id in worker_id. xmax is 0 if nobody has locked the row, and equals xmin if its writer had.
     SELECT c.lease_expires_at, c.lease_acquired_at, nullif(nullif(c.xmax, c.xmin), '0') FROM queen.log_consumers c
     WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group AND c.worker_id = p_lease_id COLLATE "C"
       AND NOT queen._is_open_lease(p_lease_id)

@@ -1,8 +1,8 @@
 -- Builds a request from the arguments that every pop has. A NULL group means queue mode. Without p_workers, the
 -- consumer is named after the session.
 --
--- A pop also starts the count of _count_lock again. If its transaction has canceled messages, it applies those cancellations now
--- instead of at the commit, because the tests of cancel_locks.sql find only the locks of other transactions.
+-- A pop also resets the count of advisory locks that _count_lock keeps. If its transaction has canceled messages, it fires their
+-- deferred trigger now instead of at the commit, because the tests of cancel_locks.sql find only the locks of other transactions.
 CREATE OR REPLACE FUNCTION queen._new_pop(
     p_tenant_id uuid,
     p_group text,
@@ -18,6 +18,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_pop queen._pop_request;
 BEGIN
+    -- Both settings are NULL or empty until the transaction has counted a lock or canceled a message. A cancellation does both.
     IF current_setting('regent.counted_locks', true) <> '' THEN
         PERFORM set_config('regent.counted_locks', '', true);
         IF current_setting('regent.cancellations', true) <> '' THEN

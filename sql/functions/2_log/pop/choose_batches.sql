@@ -6,6 +6,9 @@
  * With unordered_batch, unordered partitions take turns for the leases. p_candidates is the number of partitions in the
  * scan, if known. A turn is at least a 32nd of the leases, because each partition adds to the cost of a pop.
  *
+ * p_batches has those that an earlier scan of the same pop has chosen. The result has all batches, or NULL if there are none, and
+ * is_full, which means that the pop stopped before the end of the scan.
+ *
  * Locks:     the cursors that the scan returns or that it creates, and their due messages; _first_delivery_lock, shared and only
  *            tried.
  * Bounds:    1024 partitions, or 20,000 until it has a batch. The scan returns a partition without deliverable
@@ -29,7 +32,7 @@ DECLARE
         CASE WHEN r_pop.separate_leases THEN greatest(r_pop.batch, 10000) ELSE r_pop.batch END);
     v_room integer; -- the messages that this partition may add
     v_may_deliver_first boolean := false; -- the pop holds _first_delivery_lock
-    v_cancellation_mark bigint;
+    v_cancellation_mark bigint; -- the value of cancellation_count at which the queue had no cancellations, or -1 if it may have some
     v_is_ordered_task boolean := r_pop.records_completions AND NOT r_pop.unordered;
     v_conflates_or_delays boolean := r_pop.conflates OR r_pop.delay_seconds > 0;
 BEGIN
@@ -71,7 +74,8 @@ BEGIN
         END IF;
 
         -- 3. Choose its offsets: among open messages, in an irregular ordered partition, or simply those after the cursor.
-        IF r_batch.next_due IS NOT NULL OR r_pop.unordered AND r_pop.auto_ack IS NOT TRUE THEN
+        IF r_batch.next_due IS NOT NULL OR (r_pop.unordered AND r_pop.auto_ack IS NOT TRUE) THEN
+            -- The partition gets an equal share of the remaining leases, rounded up. An unknown number of partitions counts as 8.
             v_runs := queen._choose_runs(r_pop, r_batch, p_leases => CASE WHEN r_pop.unordered_batch IS NULL THEN 1
                 ELSE least(v_max_leases - v_leases, r_batch.max_leases, greatest((v_max_leases + 31) / 32,
                     ceil((v_max_leases - v_leases) / coalesce(p_candidates - r_batch.visited + 1, 8)::real)::integer)) END,
@@ -107,9 +111,10 @@ BEGIN
         -- 4. Add its batches. A shared lease cannot have both ordered and open messages, or an isolated one with others. If it
         -- already has other messages, the next pop begins with these.
         IF (r_pop.separate_leases OR r_pop.auto_ack) IS NOT TRUE THEN
-            EXIT WHEN (r_batch.isolated OR NOT queen._is_ordered_batch(r_batch)) AND r_pop.lease_id IS NOT NULL
-                OR p_batches IS NOT NULL
-                    AND (r_batch.isolated OR queen._is_ordered_batch(r_batch) <> queen._is_ordered_batch(p_batches[1]));
+            -- The lease may have begun on another queue, where it has ordered messages, or in an earlier partition.
+            EXIT WHEN ((r_batch.isolated OR NOT queen._is_ordered_batch(r_batch)) AND r_pop.lease_id IS NOT NULL)
+                OR (p_batches IS NOT NULL
+                    AND (r_batch.isolated OR queen._is_ordered_batch(r_batch) <> queen._is_ordered_batch(p_batches[1])));
         END IF;
         FOR i IN 1..coalesce(cardinality(v_runs), 1) LOOP
             IF i > 1 THEN
@@ -119,7 +124,7 @@ BEGIN
             v_messages_left := v_messages_left - r_batch.messages;
             v_leases := v_leases + coalesce(r_batch.leases, 1);
         END LOOP;
-        EXIT WHEN v_messages_left = 0 OR v_leases = v_max_leases OR r_batch.isolated AND r_pop.separate_leases IS NOT TRUE;
+        EXIT WHEN v_messages_left = 0 OR v_leases = v_max_leases OR (r_batch.isolated AND r_pop.separate_leases IS NOT TRUE);
     END LOOP;
     CLOSE p_scan;
     RETURN ROW(p_batches, r_batch.partition_id IS NOT NULL /* is_full, because the scan has not ended */)::queen._choice;

@@ -21,6 +21,7 @@ DECLARE
     v_turns integer := least(CASE WHEN r_pop.separate_leases THEN p_leases ELSE queen._max_lease_offsets() END, p_messages);
     v_last_offset bigint;
 BEGIN
+    -- The cursor still has an attempt from the time when the queue was ordered.
     IF r_batch.attempt_offset IS NOT NULL AND r_pop.unordered THEN
         PERFORM queen._leave_order(r_batch.partition_id, r_pop.consumer_group);
         r_batch := queen._reload_cursor(r_pop, r_batch);
@@ -35,6 +36,7 @@ BEGIN
         r_batch.messages := 0; -- the order applies again, so new messages wait for the open ones
     ELSIF greatest(r_pop.delay_seconds, r_pop.window_seconds) > 0 OR r_batch.has_gaps
        OR (r_batch.committed + 1 >= r_batch.log_start) IS NOT TRUE THEN
+        -- A delay, a window, gaps, a missing cursor or one that retention has passed needs _prepare_batch.
         r_batch.messages := NULL;
         -- The scan may have returned the partition only for its open messages.
         IF queen._is_due(r_pop.window_seconds, r_pop.delay_seconds, r_batch.partition_id, r_batch.log_start,
@@ -49,6 +51,7 @@ BEGIN
         -- They get half of the turns, and any that the new ones do not need. An odd turn goes to either kind at random.
         v_runs := queen._due_batches(r_pop, r_batch, greatest((v_turns + (random() < 0.5)::integer) / 2,
             v_turns - (r_batch.messages + v_per_turn - 1) / v_per_turn));
+        -- An isolated message must be alone in its lease.
         IF v_runs[1].isolated AND r_pop.separate_leases IS NOT TRUE THEN
             RETURN v_runs;
         END IF;
@@ -64,6 +67,7 @@ BEGIN
     -- Add the new messages: as one batch if each is a turn, and otherwise as a batch for each lease.
     r_batch.kind := 'new';
     IF v_per_turn = 1 AND r_batch.messages > 0 THEN
+        -- With gaps, the messages can span more offsets than the id of a lease can cover.
         IF r_batch.last_offset >= r_batch.first_offset + queen._max_lease_offsets() THEN
             SELECT max(m.at), count(*) INTO r_batch.last_offset, r_batch.messages
             FROM queen._message_offsets(r_batch.partition_id, r_pop.consumer_group, r_batch.first_offset, r_batch.messages) m
@@ -72,6 +76,7 @@ BEGIN
                 RETURN v_runs; -- retention has deleted them meanwhile
             END IF;
         END IF;
+        -- A shared lease is counted once, by the partition's first batch.
         r_batch.leases := CASE WHEN r_pop.separate_leases THEN r_batch.messages WHEN v_runs = '{}' THEN 1 ELSE 0 END;
         RETURN array_append(v_runs, r_batch);
     END IF;

@@ -13,11 +13,13 @@ DECLARE
     v_position bigint;
     v_skipped bigint;
 BEGIN
+    -- Lock this cursor, or once the pop has 32 advisory locks, all new cursors of the group; see _count_lock.
     IF (pg_try_advisory_xact_lock_shared(queen._tenant_group_lock(r_pop.tenant_id, v_group))
         AND queen._try_lock_member(queen._cursors_lock(r_pop.queue_id, v_group),
             queen._first_contact_lock(r_batch.partition_id, v_group), 32)) IS NOT TRUE THEN
         RETURN r_batch;
     END IF;
+    -- A registered group starts where its subscription says. Any other starts where the request says, if it has a mode.
     SELECT queen._unstarted_position(m, r_batch.partition_id) INTO v_position
     FROM queen.consumer_groups_metadata m
     WHERE m.tenant_id = r_pop.tenant_id AND m.consumer_group = v_group AND m.queue_id = r_pop.queue_id
@@ -30,6 +32,7 @@ BEGIN
         SELECT p.committed INTO v_position
         FROM queen._subscription(r_pop) s
         CROSS JOIN LATERAL queen._position_before(r_batch.partition_id, r_batch.log_start, r_batch.head_offset,
+            -- The last argument is an offset to start at: 0 for a group that returns from a deleted queue of this name.
             s.start_at, CASE WHEN s.is_returning THEN 0 WHEN s.mode = 'all' THEN r_batch.log_start END) p;
     END IF;
     -- SKIP LOCKED avoids waiting for a deletion of the partition, which may need cursors that this call holds. Another
@@ -41,6 +44,7 @@ BEGIN
     IF NOT FOUND THEN
         RETURN r_batch;
     END IF;
+    -- Take over the count of unread messages that were deleted with an earlier partition of this name.
     WITH inherited AS (
         DELETE FROM queen.unreported_skips s
         WHERE s.queue_id = r_pop.queue_id AND s.consumer_group = v_group AND s.partition = r_batch.partition

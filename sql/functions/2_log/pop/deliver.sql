@@ -25,6 +25,7 @@ BEGIN
         FETCH v_read INTO r_slice;
         EXIT WHEN NOT FOUND;
         IF queen._is_damaged(r_slice.payloads, r_slice.offsets, r_slice.last_offset - r_slice.first_offset + 1) THEN
+            -- Leave out the messages whose payload is missing.
             r_slice := queen._without_lost(r_slice);
             CONTINUE WHEN r_slice.payloads IS NULL;
         END IF;
@@ -33,7 +34,7 @@ BEGIN
             OR p_batches[v_batch].last_offset < r_slice.first_offset LOOP
             IF v_last_slices[v_batch] IS NULL AND queen._is_ordered_batch(p_batches[v_batch]) THEN
                 -- This batch gets no lease, so the worker's name that was meant for it passes to the next one.
-                r_pop.workers := r_pop.workers[: v_batch] || r_pop.workers[v_batch :];
+                r_pop.workers := r_pop.workers[: v_batch] || r_pop.workers[v_batch :]; -- repeats the element v_batch
             END IF;
             v_batch := v_batch + 1;
         END LOOP;
@@ -45,12 +46,14 @@ BEGIN
             FROM queen.log_partitions p WHERE p.id = r_slice.partition_id;
         END IF;
         v_bytes := v_bytes + pg_column_size(r_slice.payloads) + coalesce(pg_column_size(r_slice.headers), 0);
+        -- A batch keeps its first slice even if that exceeds the limit.
         EXIT WHEN v_bytes > queen._max_pop_bytes() AND v_last_slices[v_batch] IS NOT NULL;
         v_slices := array_append(v_slices, r_slice);
         v_last_slices[v_batch] := cardinality(v_slices);
         v_open_slices := v_open_slices + num_nonnulls(r_slice.due_in_seconds); -- see _is_open_slice
     END LOOP;
     CLOSE v_read;
+    -- With autoAck the messages are finished now. A task records that, and so does a conflating group for those that it replaces.
     IF r_pop.auto_ack AND (r_pop.records_completions OR r_pop.conflates) THEN
         PERFORM queen._record_auto_acks(r_pop, p_batches, ARRAY(SELECT v_slices[i].last_offset FROM unnest(v_last_slices) i));
     END IF;

@@ -10,6 +10,7 @@
 -- Reports whether a partition is dormant for a subscription. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._is_dormant(p_last_write_at timestamptz, p_passed_before timestamptz) RETURNS boolean
 LANGUAGE sql STABLE PARALLEL SAFE AS $$
+    -- last_write_at can be up to a second older than the partition's last push.
     SELECT (p_last_write_at < p_passed_before - interval '1 second') IS TRUE
 $$;
 
@@ -31,6 +32,9 @@ $$;
 
 -- Returns the position of the cursor that a registration has left out, or NULL if it has not left out this partition. The
 -- function is inlined, and reads nothing for a subscription without passed_before.
+--
+-- Without replay_from, the group starts at passed_before, in the partitions that existed then. With it, the group starts at that time,
+-- in those that existed when it subscribed.
 CREATE OR REPLACE FUNCTION queen._omitted_position(r_subscription queen.consumer_groups_metadata, p_partition_id uuid) RETURNS bigint
 LANGUAGE sql STABLE AS $$
     SELECT queen._passed_position(p_partition_id, r_subscription.passed_before,
@@ -39,7 +43,7 @@ LANGUAGE sql STABLE AS $$
 $$;
 
 /*
- * Returns the position before the messages from p_start on, if the partition was created before p_older_than.
+ * Returns the position before the messages from p_start on, if the partition was created before p_older_than, and otherwise NULL.
  *
  * Bounds:    one index lookup, unless the position lies among the stored messages; then as _position_since.
  */
@@ -53,6 +57,7 @@ LANGUAGE plpgsql STABLE STRICT AS $$
 BEGIN
     RETURN (
         SELECT CASE WHEN queen._is_dormant(h.last_write_at, p_passed_before) THEN h.head_offset
+            -- The partition is empty, or all of its messages are new enough.
             WHEN h.log_start > h.head_offset OR h.oldest_live_at >= p_start THEN h.log_start - 1
             ELSE queen._position_since(h.id, p_start, p_older_than) END
         FROM queen.partition_head h WHERE h.id = p_partition_id AND h.created_at < p_older_than);
@@ -72,6 +77,7 @@ RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_created_at timestamptz;
+    -- The subscriptions that have no cursor here, and whose position lies before messages that are about to be deleted.
     v_ids uuid[] := ARRAY(
         SELECT m.id FROM queen.consumer_groups_metadata m
         WHERE m.queue_id = p_queue_id AND m.passed_before IS NOT NULL AND CASE WHEN (

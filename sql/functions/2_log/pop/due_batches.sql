@@ -42,23 +42,28 @@ BEGIN
         ELSIF queen._is_canceled(r_batch.partition_id, r_pop.consumer_group, r_message."offset") THEN
             PERFORM queen._drop_open_message(r_message);
             CONTINUE;
-        ELSIF r_message.attempts = 0 THEN -- a job that has not started may have expired
+        ELSIF r_message.attempts = 0 THEN -- a job that has not started may have passed its expiry
             IF queen._first_expired(r_batch.partition_id, r_pop.consumer_group, r_message."offset", r_message."offset",
                 p_started => 'empty') IS NOT NULL THEN
+                -- One that was delivered and postponed may need its hook first. undecided means that an open transaction may have
+                -- canceled it, so it must stay.
                 CONTINUE WHEN CASE WHEN r_message.leased_at IS NOT NULL
                     THEN queen._defer_expired(r_batch.partition_id, r_pop.consumer_group, r_message."offset") = 'undecided' END;
                 PERFORM queen._drop_open_message(r_message);
                 CONTINUE;
             END IF;
         ELSIF queen._is_too_late(r_batch.partition_id, r_pop.consumer_group, r_message."offset", clock_timestamp()) THEN
+            -- The job has started before, but no further attempt may begin after its expiry.
             PERFORM queen._end_late_message(r_message, r_pop.queue_id);
             CONTINUE;
         ELSIF r_message.lease_id IS NOT NULL AND r_pop.auto_ack IS NOT TRUE THEN
+            -- Its lease has expired. Wait for a consumer that may only be cut off, or else count the expiry.
             CONTINUE WHEN queen._await_consumer(r_pop, r_cursor);
             r_cursor := queen._expire_open_lease(r_cursor, r_pop.queue_id);
         END IF;
-        CONTINUE WHEN r_cursor.committed = r_message."offset"; -- its expired lease was its last
+        CONTINUE WHEN r_cursor.committed = r_message."offset"; -- that expiry has made it fail for good
 
+        -- Add its batch. Under maxDeliveries, a message with a counted expiry must be alone in its lease.
         r_batch.isolated := r_cursor.expired_count > 0 AND r_pop.max_deliveries > 0 AND r_pop.auto_ack IS NOT TRUE;
         EXIT WHEN r_batch.isolated AND r_pop.separate_leases IS NOT TRUE AND v_runs <> '{}';
         r_batch.committed := r_cursor.committed;
@@ -72,6 +77,7 @@ BEGIN
     END LOOP;
     CLOSE v_scan;
 
+    -- Correct the cursor's next_due, and count the deleted messages as skipped.
     IF v_deleted > 0 OR v_runs = '{}' THEN
         v_skipped := nullif(coalesce(v_skipped, 0) + v_deleted, 0);
         PERFORM queen._update_next_due(r_batch.partition_id, r_pop.consumer_group, r_batch.next_due, v_deleted);
@@ -79,6 +85,7 @@ BEGIN
     IF v_runs <> '{}' THEN
         -- A consumer may complete its lease up to an offset, so it must get the messages in that order.
         v_runs := ARRAY(SELECT b FROM unnest(v_runs) b ORDER BY b.first_offset);
+        -- The first batch reports the skipped messages, and counts the lease if that is shared.
         r_batch := v_runs[1];
         r_batch.skipped := v_skipped;
         r_batch.leases := 1;

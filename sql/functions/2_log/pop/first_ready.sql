@@ -3,6 +3,9 @@
  * return first, with the fields that _lease_one and _save_round need, or NULL fields if there is none. The request
  * must be plain. Opening a scan and preparing all its columns costs more than the lookups themselves.
  *
+ * A partition is returned if its cursor could be locked, or if it has none; cursor_tid is then NULL. visited is the number of
+ * partitions read so far, and previous_locker shows whether an earlier pop of this one has rolled back.
+ *
  * Locks:     the group's cursor in that partition, FOR UPDATE SKIP LOCKED.
  */
 CREATE OR REPLACE FUNCTION queen._first_ready(r_pop queen._pop_request, r_round queen._round) RETURNS queen._batch
@@ -23,8 +26,10 @@ BEGIN
             SELECT state.name, state.log_start, state.head_offset, state.committed, state.locker
             FROM queen._partition_states(r_pop.consumer_group) state
             WHERE state.id = listed.id AND (state.queue_id <> r_pop.queue_id
-                OR state.head_offset <= state.committed AND (state.next_due <= v_now) IS NOT TRUE
-                OR state.blocked_until > v_now OR state.claimed_at BETWEEN r_round.started_at AND v_now) IS NOT TRUE
+                OR (state.head_offset <= state.committed AND (state.next_due <= v_now) IS NOT TRUE) -- it has nothing new or due
+                OR state.blocked_until > v_now -- it is leased, in a back-off or at a limit
+                OR state.claimed_at BETWEEN r_round.started_at AND v_now -- it has been served in this round
+            ) IS NOT TRUE
             OFFSET 0
         ) candidate
         LEFT JOIN LATERAL (
@@ -54,6 +59,7 @@ BEGIN
         ) locked ON true
         WHERE (candidate.head_offset > coalesce(candidate.committed, candidate.log_start - 1) OR candidate.next_due <= v_now)
           AND candidate.passed IS NOT TRUE
+          -- If its first unread message was written during this round, it waits for the next round.
           AND CASE WHEN candidate.last_write_at >= queen._watermark_bound(r_round.started_at) AND r_round.started_at <= v_now
               THEN queen._first_unread_at(candidate.id, candidate.log_start, candidate.committed) <@ tstzrange(r_round.started_at, v_now)
               END IS NOT TRUE

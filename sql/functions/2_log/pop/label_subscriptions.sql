@@ -18,6 +18,7 @@ BEGIN
     -- If a group has several matching subscriptions, the oldest decides.
     FOR r_subscription IN
         SELECT * FROM queen.label_subscriptions l
+        -- An empty label in a subscription matches any.
         WHERE l.tenant_id = r_queue.tenant_id AND l.namespace IN ('', r_queue.namespace)
           AND l.task IN ('', r_queue.task)
         ORDER BY l.consumer_group, l.subscribed_at
@@ -29,6 +30,7 @@ BEGIN
             VALUES (r_subscription.tenant_id, r_subscription.consumer_group, r_queue.id, r_subscription.subscription_mode,
                 r_subscription.subscription_timestamp, r_subscription.conflation)
             ON CONFLICT DO NOTHING;
+        -- The group has no subscription to the queue, or only one that a Kafka commit has made.
         ELSIF (queen._stored_subscription(r_queue.id, r_subscription.consumer_group)).kafka_only IS NOT FALSE
             -- A reset waits for the queue row while it holds the group's locks, and the next pop can register instead.
             AND NOT queen._has_reset(r_queue.id, r_subscription.consumer_group) THEN

@@ -1,5 +1,6 @@
 -- Returns the offset of the newest readable message of a partition from the batch's first offset to its head, or NULL.
--- If p_visible is given, later messages are ignored. For a task with one_run_per, it is the newest request instead.
+-- If p_visible is given, later messages are ignored. For a task with one_run_per, whose group is named "tasks", it is the job that
+-- was requested last instead. The two differ for delayed jobs, which are stored only when they are due.
 CREATE OR REPLACE FUNCTION queen._latest_offset(r_batch queen._batch, p_visible timestamptz, p_group text)
 RETURNS bigint
 LANGUAGE plpgsql VOLATILE AS $$
@@ -19,7 +20,7 @@ BEGIN
         ORDER BY s.base_offset DESC
     LOOP
         v_frames := r_segment.payloads; -- decompresses them once
-        CONTINUE WHEN cardinality(r_segment.offsets) <> cardinality(v_frames);
+        CONTINUE WHEN cardinality(r_segment.offsets) <> cardinality(v_frames); -- the segment is damaged
         FOR i IN REVERSE cardinality(v_frames)..1 LOOP
             v_offset := coalesce(r_segment.offsets[i], r_segment.base_offset + i - 1);
             CONTINUE WHEN v_offset > r_batch.head_offset OR v_frames[i] IS NULL;

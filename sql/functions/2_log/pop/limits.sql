@@ -16,8 +16,9 @@ BEGIN
         WHEN r_controls.paused_at IS NOT NULL
             OR queen._group_held_until(r_pop.queue_id, r_pop.consumer_group) > clock_timestamp()
             OR queen._kafka_hold_seconds(r_pop.queue_id, r_pop.consumer_group) > 0 THEN 0
-        ELSE floor(queen._tokens(r_controls)) END;
+        ELSE floor(queen._tokens(r_controls)) END; -- NULL, for no limit, without a rate limit
     IF r_controls.max_concurrency IS NOT NULL AND r_pop.max_messages IS DISTINCT FROM 0 THEN
+        -- 0 or less means no limit, but _choose_batches examines only 1024 partitions once it has a batch.
         v_wanted := CASE WHEN v_wanted BETWEEN 1 AND 1024 THEN v_wanted ELSE 1024 END;
         -- If that many slots have never been used, the leases in the others need not be examined.
         r_pop.max_partitions := CASE WHEN r_controls.max_concurrency - v_wanted >= (
@@ -51,8 +52,9 @@ DECLARE
     v_paid bigint; -- the tokens that it has taken
     v_messages bigint := 0;
 BEGIN
-    IF p_batches IS NULL OR coalesce(r_controls.max_concurrency, r_controls.rate_messages) IS NULL
-       AND NOT queen._has_partition_limits(r_pop) THEN
+    -- Lock the tokens and slots, and cut the batches down to them.
+    IF p_batches IS NULL
+       OR (coalesce(r_controls.max_concurrency, r_controls.rate_messages) IS NULL AND NOT queen._has_partition_limits(r_pop)) THEN
         RETURN queen._deliver(r_pop, p_batches);
     ELSIF r_controls.rate_messages IS NOT NULL THEN
         IF NOT queen._lock_bucket(r_pop.queue_id, r_pop.consumer_group) THEN
@@ -70,9 +72,10 @@ BEGIN
         v_paid := (SELECT sum(b.messages) FROM unnest(p_batches) b);
         r_pop.token_position := queen._spend_tokens(r_controls, v_paid);
     ELSIF (r_pop.partition_controls).rate_messages IS NOT NULL THEN
-        r_pop.token_position := -1; -- makes acks return tokens
+        r_pop.token_position := -1; -- the group has no bucket, but acks return the partition's tokens only if this is not NULL
     END IF;
 
+    -- Deliver, and count what has really been delivered.
     v_slices := queen._deliver(r_pop, p_batches);
     FOREACH r_slice IN ARRAY coalesce(v_slices, '{}') LOOP
         v_messages := v_messages + cardinality(r_slice.payloads);
@@ -104,6 +107,7 @@ BEGIN
             THEN nullif(queen._live_leases(c) || delivered.leases, '{}') END
     FROM (
         SELECT m.partition_id, count(*) AS messages,
+               -- Only leases on open messages count toward partitionConcurrency. With autoAck, the id is empty.
                array_agg(DISTINCT m.lease_id) FILTER (WHERE m.is_open AND m.lease_id <> '') AS leases
         FROM queen._slice_messages(p_slices) m GROUP BY 1
     ) delivered

@@ -1,5 +1,7 @@
 -- Adds the settings of a queue and of the group's registration to a request. queue_id is NULL if the queue does not
 -- exist. Raises QN409 for autoAck in the group of a task.
+--
+-- The last subquery sets conflates, which therefore stays NULL if the group is not registered.
 CREATE OR REPLACE FUNCTION queen._load_queue(r_pop queen._pop_request, p_queue text) RETURNS queen._pop_request
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -19,7 +21,7 @@ BEGIN
     FROM queen.queues q
     WHERE q.tenant_id = r_pop.tenant_id AND q.name = p_queue AND q.deleted_at IS NULL;
     IF r_pop.conflates THEN
-        r_pop.unordered := false;
+        r_pop.unordered := false; -- conflation needs the order
     END IF;
     IF r_pop.auto_ack THEN
         IF v_kind = 'task' THEN

@@ -4,20 +4,26 @@
  * served since then is left out, so that it waits for its next turn. Among the partitions, the id of the queue stands for its
  * arrivals. They are moved first, and their partitions are tried last.
  *
- * p_lease_mode is shared (one lease and p_batch messages in total), separate (a lease and p_batch messages for each
- * partition), ahead (like separate, for batches that may not start at once) or none (like shared, with autoAck). With p_may_wait, a queue
- * with minPopWaitTime delivers nothing, so that the server can wait for a fuller batch.
+ * p_lease_mode is one of these:
+ *
+ *   shared    one lease and p_batch messages in total
+ *   separate  a lease and p_batch messages for each partition
+ *   ahead     like separate, for batches that may not start at once
+ *   none      like shared, with autoAck
+ *
+ * With p_may_wait, a queue with minPopWaitTime delivers nothing, so that the server can wait for a fuller batch.
  *
  * p_workers has the consumer's name, or if the call serves several, a name for each lease in the order of the result.
  * p_isolate_crashes states that the consumer runs several handlers at once, so that an expired lease does not show which
  * message has crashed it; see _expire_lease.
  *
  * With p_unordered_batch and separate leases, p_max_partitions counts leases, and an unordered partition can have
- * several, each with up to that many messages. If that is 1, see _message_lease. Without it such a partition gives one
- * message, because a consumer may take the messages of a partition for one ordered batch.
+ * several, each with up to that many messages. If that is 1, a slice has the lease id of its first message, from which
+ * the others follow (_message_lease). Without p_unordered_batch such a partition gives one message, because a consumer may take
+ * the messages of a partition for one ordered batch.
  *
- * p_refuse_jobs marks a handler of events, which must not take the jobs of a task that has a definition. Its group
- * gets the defaults of _group_policy.
+ * p_refuse_jobs marks a handler of events: a consumer that reads a log, and must not take the jobs of a task that has a
+ * definition. Its group gets the longer retry schedule of _group_policy.
  *
  * Locks:     the arrivals that it moves, with their partitions; the cursors and due messages that it delivers from; the group's
  *            token bucket and slots; its subscription, for p_refuse_jobs. It skips what is locked; _pop names the two exceptions.
@@ -61,6 +67,7 @@ BEGIN
         PERFORM queen._raise('QN400', 'p_ready_seconds must have one element per partition', 'p_ready_seconds');
     ELSIF current_setting('transaction_isolation') <> 'read committed' THEN
         PERFORM queen._require_read_committed();
+    -- The server waits for a fuller batch, which it counts in the partitions, so only move the arrivals there.
     ELSIF p_may_wait AND r_pop.min_pop_wait_time > 0 THEN
         PERFORM queen._move_arrivals(r_pop.queue_id) WHERE r_pop.queue_id = ANY (p_partition_ids);
         RETURN;
@@ -72,6 +79,7 @@ BEGIN
         END IF;
     END IF;
 
+    -- Complete the request.
     FOR i IN 1..coalesce(cardinality(p_ready_seconds), 0) LOOP
         v_listed_at[i] := v_now - p_ready_seconds[i] * interval '1 second';
     END LOOP;
@@ -80,12 +88,13 @@ BEGIN
     r_pop.lease_shared := p_isolate_crashes;
     r_pop.unordered_batch := CASE WHEN p_unordered_batch > 0 AND p_max_partitions > 0 THEN p_unordered_batch END;
 
+    -- Deliver from a list with arrivals, from one without, or by a search.
     IF r_pop.queue_id = ANY (p_partition_ids) THEN
         v_slices := queen._pop_with_arrivals(r_pop, p_partition_ids, v_listed_at);
     ELSIF cardinality(p_partition_ids) > 0 THEN
         v_slices := queen._pop(r_pop, p_partition_ids, v_listed_at);
     ELSE
-        IF r_pop.records_completions OR r_pop.unordered THEN
+        IF r_pop.records_completions OR r_pop.unordered THEN -- a task or an unordered queue can have arrivals
             PERFORM queen._move_for_pop(r_pop.queue_id);
         END IF;
         v_slices := queen._pop(r_pop, p_ids => NULL);
@@ -93,6 +102,7 @@ BEGIN
 
     FOREACH r_slice IN ARRAY coalesce(v_slices, '{}') LOOP
         IF r_pop.has_journals THEN
+            -- This tells the worker which jobs have recorded steps.
             r_slice.journaled := queen._journaled_offsets(r_slice);
         END IF;
         RETURN NEXT r_slice;

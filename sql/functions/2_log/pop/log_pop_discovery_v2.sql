@@ -25,6 +25,7 @@ DECLARE
         p_namespace, p_task, p_conflation, p_waited_ms);
 BEGIN
     RETURN QUERY
+    -- The outer join returns one row with the two flags even if there are no slices.
     SELECT r_found.conflates, r_found.conflict, s.* FROM (SELECT) one LEFT JOIN unnest(r_found.slices) s ON true;
 END $$;
 COMMENT ON FUNCTION queen.log_pop_discovery_v2(text, text, text, integer, integer, integer, boolean, text, text, uuid,

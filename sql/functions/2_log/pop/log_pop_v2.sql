@@ -40,6 +40,7 @@ BEGIN
         END LOOP;
     END IF;
     RETURN QUERY
+    -- The outer join returns one row with the two flags even if there are no slices.
     SELECT coalesce(r_pop.conflates, p_conflation, false) AS conflation,
            (r_pop.conflates <> (p_conflation IS TRUE)) IS TRUE AS conflation_conflict, s.*
     FROM (SELECT) one LEFT JOIN unnest(v_slices) s ON true;

@@ -21,8 +21,9 @@ BEGIN
     IF queen._is_registered(r_pop) THEN
         PERFORM queen._touch_group(r_pop.queue_id, r_pop.consumer_group, p_lease_seconds => 0);
         RETURN QUERY SELECT r_pop.queue_id, r_pop.conflates, r_pop.min_pop_wait_time,
+            -- The request's flag covers all groups of the queue, so ask about this one.
             r_pop.has_controls AND (queen._has_controls(r_pop.queue_id, r_pop.consumer_group)
-                OR queen._kafka_hold_seconds(r_pop.queue_id, r_pop.consumer_group) IS NOT NULL);
+                OR queen._kafka_hold_seconds(r_pop.queue_id, r_pop.consumer_group) IS NOT NULL) AS has_controls;
     END IF;
 END $$;
 COMMENT ON FUNCTION queen.log_subscribe_v1(text, text, text, text, boolean, integer, uuid) IS

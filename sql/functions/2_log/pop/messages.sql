@@ -19,6 +19,9 @@ EXCEPTION WHEN data_exception OR statement_too_complex THEN
 END $$;
 
 -- Expands the arrays of a segment or slice to one row per message, in offset order. The function is inlined.
+--
+-- A message's id is in p_message_ids if the segment stores ids. Otherwise it is the first 31 characters of p_id_base, followed by the
+-- distance from the segment's first offset in 5 hexadecimal digits. That generated id is also the default transaction id.
 CREATE OR REPLACE FUNCTION queen._messages(
     p_id_base uuid,
     p_message_ids uuid[],

@@ -16,10 +16,11 @@ DECLARE
     v_slices queen.slice_row[];
 BEGIN
     -- Only a pop of named partitions that says where to start can do without a registration.
-    IF r_pop.queue_id IS NULL OR NOT queen._is_registered(r_pop) AND (p_ids IS NULL OR r_pop.subscription_mode IS NULL) THEN
+    IF r_pop.queue_id IS NULL OR (NOT queen._is_registered(r_pop) AND (p_ids IS NULL OR r_pop.subscription_mode IS NULL)) THEN
         RETURN NULL;
     ELSIF r_pop.unordered THEN
         -- Priorities apply to a search and to a server's list, but not to a pop that names its partition.
+        -- by_priority is set when _pop_by_priority calls this function again.
         IF r_pop.by_priority IS NULL AND (p_ids IS NULL OR p_listed_at IS NOT NULL) AND queen._has_priorities(r_pop.queue_id) THEN
             RETURN queen._pop_by_priority(r_pop, p_ids, p_listed_at);
         END IF;
@@ -33,6 +34,7 @@ BEGIN
         END IF;
     END IF;
 
+    -- Record the group's activity, and apply its pause and limits.
     PERFORM queen._touch_group(r_pop.queue_id, r_pop.consumer_group,
         CASE WHEN r_pop.auto_ack IS NOT TRUE THEN r_pop.lease_seconds ELSE 0 END);
     IF r_pop.has_controls THEN
@@ -84,6 +86,7 @@ BEGIN
        OR v_slices[1].partition_id <> v_slices[cardinality(v_slices)].partition_id) THEN
         PERFORM queen._record_lease_members(v_slices);
     END IF;
+    -- A job that runs again discards the values that it emitted before.
     IF r_pop.has_emitted THEN
         PERFORM queen._retract_earlier_runs(r_pop, v_slices);
     END IF;

@@ -46,7 +46,7 @@ BEGIN
     FROM queen.label_subscriptions l
     WHERE l.tenant_id = r_pop.tenant_id AND l.consumer_group = r_pop.consumer_group
       AND l.namespace = v_namespace AND l.task = v_task;
-    IF r_pop.new_since IS NULL THEN
+    IF r_pop.new_since IS NULL THEN -- the group has not popped with these labels before
         -- The first pop is recorded, so that the group also receives the queues that appear while it is away.
         INSERT INTO queen.label_subscriptions (tenant_id, consumer_group, namespace, task, subscription_mode,
             subscription_timestamp, conflation)
@@ -54,6 +54,7 @@ BEGIN
         FROM queen._subscription(r_pop) s;
     END IF;
     FOREACH v_name IN ARRAY v_names LOOP
+        -- A p_waited_ms that is not NULL keeps _subscribe from creating a queue that has just been deleted.
         r_queue_pop := queen._subscribe(r_pop, v_name, p_partition => NULL, p_conflation => p_conflation,
             p_waited_ms => coalesce(p_waited_ms, 0));
         CONTINUE WHEN NOT queen._is_registered(r_queue_pop);
@@ -73,10 +74,11 @@ BEGIN
         IF slices IS NOT NULL THEN
             -- This queue continues the lease, with what the earlier ones have left of the limits.
             SELECT slices[1].lease_id, r_pop.batch - sum(cardinality(s.payloads)),
-                   CASE WHEN v_max_partitions > 0 THEN v_max_partitions - count(DISTINCT s.partition_id) ELSE 0 END
+                   CASE WHEN v_max_partitions > 0 THEN v_max_partitions - count(DISTINCT s.partition_id) ELSE 0 /* no limit */ END
             INTO r_queue_pop.lease_id, r_queue_pop.batch, r_queue_pop.max_partitions
             FROM unnest(slices) s;
         END IF;
+        -- Only _pop applies priorities, and it also records the members of its lease. Any other queue is searched directly.
         IF r_queue_pop.unordered AND queen._has_priorities(r_queue_pop.queue_id) THEN
             CONTINUE WHEN slices IS NOT NULL; -- an open lease cannot continue another
             slices := nullif(queen._pop(r_queue_pop, p_ids => NULL), '{}');
@@ -102,6 +104,7 @@ END $$;
 -- Reports whether a pop by labels must leave out a task, because a pop that named it would be refused.
 CREATE OR REPLACE FUNCTION queen._refuses_labelled(r_pop queen._pop_request, r_queue queen.queues) RETURNS boolean
 LANGUAGE sql STABLE AS $$
+    -- The task's own group must not use autoAck. If another group runs the jobs, queue mode must already be subscribed.
     SELECT CASE WHEN r_queue.kind <> 'task' THEN false
         WHEN queen._is_task_group(r_queue.id, r_pop.consumer_group) THEN r_pop.auto_ack IS TRUE
         ELSE r_pop.consumer_group = '__QUEUE_MODE__' AND (queen._stored_subscription(r_queue.id, '__QUEUE_MODE__')).id IS NULL END
@@ -112,6 +115,7 @@ $$;
 CREATE OR REPLACE FUNCTION queen._labelled(p_tenant_id uuid, p_namespace text, p_task text) RETURNS SETOF queen.queues
 LANGUAGE sql STABLE AS $$
     SELECT q.* FROM (
+        -- The three branches are for a namespace with or without a task, for a task alone, and for no label.
         SELECT * FROM queen.queues x
         WHERE x.tenant_id = p_tenant_id AND x.namespace = p_namespace AND x.namespace <> ''
           AND (coalesce(p_task, '') = '' OR x.task = p_task)

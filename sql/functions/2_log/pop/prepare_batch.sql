@@ -10,9 +10,11 @@ RETURNS queen._batch
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_cursor queen.log_consumers;
+    -- With delayedProcessing, messages that were stored after this time must wait.
     v_visible timestamptz := CASE WHEN r_pop.delay_seconds > 0
         THEN clock_timestamp() - make_interval(secs => r_pop.delay_seconds) END;
 BEGIN
+    -- 1. Create a missing cursor, or deal with an expired lease. The scan returns no cursor with a live one.
     IF r_batch.committed IS NULL THEN
         r_batch := queen._create_cursor(r_pop, r_batch);
         IF r_batch.committed IS NULL OR NOT queen._is_due(r_pop.window_seconds, r_pop.delay_seconds,
@@ -30,6 +32,7 @@ BEGIN
             r_batch := queen._reload_cursor(r_pop, r_batch);
         END IF;
     END IF;
+    -- 2. Find the first offset. r_cursor has NULL fields unless it was read above.
     r_batch.first_offset := greatest(r_batch.committed + 1, r_batch.log_start);
     IF r_batch.has_gaps THEN
         r_batch := queen._skip_other_groups(r_pop, r_batch);
@@ -37,13 +40,14 @@ BEGIN
     r_batch.isolated := r_cursor.isolated_to >= r_batch.first_offset;
     p_messages := CASE WHEN r_batch.isolated OR r_pop.conflates THEN 1 ELSE p_messages END;
 
+    -- 3. Find the last. The cases are an emptied partition, conflation, gaps or a delay, and consecutive offsets.
     IF r_batch.log_start > r_batch.head_offset THEN
         r_batch.last_offset := r_batch.head_offset;
         PERFORM queen._skip_unreadable(r_pop, r_batch);
     ELSIF r_pop.conflates AND NOT queen._runs_every_job(r_pop.queue_id, r_pop.consumer_group, r_batch.partition) THEN
         r_batch.last_offset := queen._latest_offset(r_batch, v_visible, r_pop.consumer_group);
         r_batch.first_offset := r_batch.last_offset;
-        r_batch.messages := num_nonnulls(r_batch.last_offset);
+        r_batch.messages := num_nonnulls(r_batch.last_offset); -- 1, or 0 if there is none
     ELSIF r_batch.has_gaps OR v_visible IS NOT NULL THEN
         SELECT min(m.at), max(m.at), count(*) INTO r_batch.first_offset, r_batch.last_offset, r_batch.messages
         FROM queen._message_offsets(r_batch.partition_id, r_pop.consumer_group, r_batch.first_offset, p_messages) m

@@ -1,5 +1,6 @@
 -- A pop delivers from one priority only: the highest that has a ready partition. A partition that another pop has locked
--- counts as ready, or concurrent pops would take lower priorities beside a backlog of higher ones.
+-- counts as ready, or concurrent pops would take lower priorities beside a backlog of higher ones. A partition's priority is in
+-- its name, which begins with Default-high- or Default-low- unless it is normal.
 
 -- Returns those of the partitions with a prefix that are ready for a group, beginning with the longest wait, or NULL.
 CREATE OR REPLACE FUNCTION queen._ready_with_prefix(r_pop queen._pop_request, p_prefix text) RETURNS uuid[]
@@ -28,6 +29,7 @@ BEGIN
     RETURN EXISTS (
         SELECT FROM unnest(p_ids) u (id)
         CROSS JOIN LATERAL queen._pending_row(u.id, r_pop.consumer_group, v_now) s
+        -- The partition is ready, and either has new messages or its cursor is locked.
         WHERE s.ready_in_seconds <= 0 AND (NOT s.caught_up OR (
             SELECT true FROM queen.log_consumers c
             WHERE c.partition_id = u.id AND c.consumer_group = r_pop.consumer_group FOR UPDATE SKIP LOCKED) IS NULL));
@@ -68,7 +70,8 @@ BEGIN
     IF v_slices IS NOT NULL OR v_low_ids IS NULL THEN
         RETURN v_slices;
     END IF;
-    -- A server has offered only some of the ready partitions, and a search passes over those that are locked.
+    -- A server has offered only some of the ready partitions, and a search passes over those that are locked. So look for
+    -- others of normal priority before taking a low one.
     r_round := queen._load_round(r_pop, p_restart => true);
     v_ids := ARRAY(
         SELECT s.partition_id FROM queen._pending_rows(r_pop.queue_id, r_pop.consumer_group, r_round, clock_timestamp()) s

@@ -1,4 +1,6 @@
 -- Opens a SQL cursor that returns a slice_row for each segment of each batch, with the lease that starts at p_now.
+--
+-- With autoAck, the lease id is empty. attempt is the number of this delivery, from 1.
 CREATE OR REPLACE FUNCTION queen._read_batches(r_pop queen._pop_request, p_batches queen._batch[], p_now timestamptz)
 RETURNS refcursor
 LANGUAGE plpgsql VOLATILE AS $$
@@ -15,6 +17,7 @@ BEGIN
     END IF;
     OPEN v_read NO SCROLL FOR
     SELECT batch.partition_id, batch.partition, batch.head_offset,
+           -- The first slice of a batch reports the messages that retention has deleted unread.
            CASE WHEN segment.base_offset <= batch.first_offset
                THEN nullif(coalesce(batch.skipped, 0) + greatest(batch.log_start - batch.committed - 1, 0), 0) END AS skipped,
            batch.lease_id, v_expires_at, batch.attempt, segment.created_at, segment.id_base, segment.base_offset, segment.message_ids,
@@ -27,6 +30,7 @@ BEGIN
            segment.trace_ids[segment.low : segment.high]::text[], segment.producer_subs[segment.low : segment.high],
            segment.offsets[segment.low : segment.high], segment.headers[segment.low : segment.high],
            batch.handling, batch.due_in_seconds,
+           -- On a task, the messages up to this offset have no retry left. Only the first of a batch can have failed before.
            CASE WHEN r_pop.retry_limit <= 0 THEN batch.last_offset
                 WHEN batch.attempt > r_pop.retry_limit THEN CASE
                     WHEN queen._failures(batch.partition_id, r_pop.consumer_group, batch.first_offset) >= r_pop.retry_limit
@@ -40,6 +44,7 @@ BEGIN
                CASE WHEN v_shared_lease IS NOT NULL THEN v_shared_lease
                     WHEN chosen.kind IS NULL THEN queen._draw_lease_id(chosen.partition_id, p_now)
                     ELSE queen._draw_open_lease_id(chosen.partition_id, chosen.first_offset,
+                        -- The length 1 gives each message a lease of its own; see _message_lease.
                         CASE WHEN chosen.leases = chosen.messages THEN 1 ELSE chosen.last_offset - chosen.first_offset + 1 END)
                END AS lease_id,
                CASE WHEN r_pop.auto_ack THEN 1
@@ -59,6 +64,7 @@ BEGIN
                queen._frames_up_to(s.base_offset, s.offsets, batch.first_offset - 1) + 1 AS low,
                queen._frames_up_to(s.base_offset, s.offsets, least(batch.last_offset, s.end_offset)) AS high
         FROM queen.log_segments s
+        -- From the segment that has the first offset to the one that has the last, without those for another group only.
         WHERE s.partition_id = batch.partition_id AND s.base_offset <= batch.last_offset AND s.base_offset >= coalesce((
             SELECT earlier.base_offset FROM queen.log_segments earlier
             WHERE earlier.partition_id = batch.partition_id AND earlier.base_offset BETWEEN batch.log_start AND batch.first_offset

@@ -45,12 +45,14 @@ BEGIN
         END IF;
         PERFORM queen._raise('QN404', 'Queue or partition not found', 'p_queue');
     END IF;
+    -- Without an offset, start at p_since, or else at the last v_max messages.
     IF v_from IS NULL AND p_since IS NOT NULL THEN
         v_from := coalesce(queen._first_base_since(r_head.id, r_head.log_start, r_head.head_offset, p_since),
             r_head.head_offset + 1);
     ELSIF v_from IS NULL AND r_head.removed_frames = 0 THEN
         v_from := r_head.head_offset - v_max + 1;
     ELSIF v_from IS NULL THEN
+        -- Messages have been removed, so count those of the segments backward from the head.
         SELECT coalesce(s.offsets[s.total - v_max + 1], s.base_offset + s.total - v_max) INTO v_from
         FROM (
             SELECT x.base_offset, x.offsets, sum(x.frames) OVER (ORDER BY x.base_offset DESC) AS total
@@ -62,12 +64,12 @@ BEGIN
     v_from := greatest(v_from, r_head.log_start);
     RETURN QUERY
     SELECT m.id, m.transaction_id, r_head.name, r_head.id, m.at, m.payload, m.key, s.created_at,
-           ''::text, NULL::timestamptz, 0, m.headers
+           ''::text AS lease_id, NULL::timestamptz AS lease_expires_at, 0 AS delivery_attempt, m.headers
     FROM queen.log_segments s
     CROSS JOIN LATERAL queen._messages(s.id_base, s.message_ids, s.base_offset, s.base_offset, s.payloads,
         s.transaction_ids, s.keys, s.offsets, s.headers) m
     WHERE s.partition_id = r_head.id
-      AND s.base_offset >= greatest(r_head.log_start, v_from - 1000)
+      AND s.base_offset >= greatest(r_head.log_start, v_from - 1000) -- a segment with messages spans at most 1,000 offsets
       AND s.end_offset >= v_from
       AND m.at >= v_from
     ORDER BY s.base_offset, m.at

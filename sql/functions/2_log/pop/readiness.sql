@@ -12,8 +12,11 @@ $$;
 /*
  * Returns every partition with a group's state in it, for the caller to filter; the function is inlined. committed is
  * NULL without a cursor; see also _is_pending. blocked_until is the end of the cursor's lease or retry back-off, or
- * the result of _limited_until.
+ * the time until which a hold or a limit of the partition blocks it.
  * locker is the last transaction that locked the cursor without updating it, or without a cursor, the partition.
+ *
+ * has_gaps means that some offsets may have no message for the group. leased means that the cursor has a lease, or leases that
+ * partitionConcurrency counts; they may have expired. No open message is due before next_due.
  *
  * Bounds:    one index lookup per row, and a second if the partition row does not have the head.
  */
@@ -27,12 +30,13 @@ LANGUAGE sql STABLE AS $$
            CASE WHEN p.settled THEN p.last_offset ELSE coalesce((
                SELECT s.end_offset FROM queen.log_segments s
                WHERE s.partition_id = p.id AND s.base_offset >= greatest(p.last_offset + 1, p.log_start)
-               ORDER BY s.base_offset DESC LIMIT 1), p.last_offset) END,
-           p.removed_frames > 0 OR p.restricted_to > coalesce(cursors.committed, -1),
+               ORDER BY s.base_offset DESC LIMIT 1), p.last_offset) END AS head_offset,
+           p.removed_frames > 0 OR p.restricted_to > coalesce(cursors.committed, -1) AS has_gaps,
            cursors.committed, cursors.claimed_at, cursors.leased, cursors.blocked_until,
-           nullif(CASE WHEN cursors.committed IS NULL THEN p.xmax ELSE cursors.locker END, '0'), cursors.next_due
+           nullif(CASE WHEN cursors.committed IS NULL THEN p.xmax ELSE cursors.locker END, '0') AS locker, cursors.next_due
     FROM queen.log_partitions p
     LEFT JOIN LATERAL (
+        -- xmax is 0 if nobody has locked the row, and equals xmin if the transaction that wrote it had.
         SELECT c.committed, c.next_due, c.claimed_at, nullif(c.xmax, c.xmin) AS locker,
                c.worker_id IS NOT NULL OR c.counted_leases IS NOT NULL AS leased,
                greatest(CASE WHEN c.worker_id IS NULL THEN c.retry_at ELSE c.lease_expires_at END,
@@ -80,6 +84,9 @@ END $$;
  *
  * A partition without a cursor is not held back, so that a pop creates the cursor and retention waits for the group.
  * Neither is an emptied partition, so that a pop advances its cursor.
+ *
+ * p_delay is delayedProcessing, the seconds for which each message waits. p_window is windowBuffer, the seconds for which a partition
+ * collects messages before they are delivered.
  */
 CREATE OR REPLACE FUNCTION queen._due_at(
     p_window integer,

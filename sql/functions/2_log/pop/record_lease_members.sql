@@ -3,6 +3,7 @@
 CREATE OR REPLACE FUNCTION queen._record_lease_members(p_slices queen.slice_row[]) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
+    -- The id is empty with autoAck. That of an open lease has the length 0 if it has several runs.
     IF NOT queen._is_open_lease(p_slices[1].lease_id) THEN
         INSERT INTO queen.log_lease_members (lease_id, partition_ids, expires_at)
         SELECT p_slices[1].lease_id, array_agg(DISTINCT s.partition_id), max(s.lease_expires_at)

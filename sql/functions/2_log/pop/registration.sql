@@ -2,6 +2,11 @@
  * Registers a group on a queue and creates its cursor in every existing partition, unless the queue is wide. The first
  * caller's subscription and conflation settings are kept. They replace a subscription that a Kafka commit has made.
  *
+ * In a wide queue, the subscription stores the group's start in place of most cursors. The group skips all messages before
+ * passed_before, and if it starts in the past, replay_from is the exact time (dormant_partitions.sql). _quiet_mark is a time before
+ * which every push has committed, or NULL if none is known. A returning group was reading a deleted queue of this name, and starts at
+ * offset 0.
+ *
  * Locks:     the group's shared lock and watermark lock, or beyond the limit of _count_lock its exclusive lock; in a wide
  *            queue, its lock on the cursors; the registration row; then the new cursors.
  * Bounds:    1,024 cursors. In a wide queue, one for each partition written since _quiet_mark if the group starts at the
@@ -18,6 +23,7 @@ DECLARE
     v_replay_from timestamptz;
     v_created bigint;
 BEGIN
+    -- 1. Lock the group: on this queue, or once the pop has 32 advisory locks, on all queues with a single lock.
     IF queen._count_lock(32) THEN
         PERFORM pg_advisory_xact_lock_shared(queen._tenant_group_lock(r_pop.tenant_id, v_group));
         PERFORM pg_advisory_xact_lock(queen._watermark_lock(r_pop.queue_id, v_group));
@@ -27,6 +33,7 @@ BEGIN
     IF queen._has_reset(r_pop.queue_id, v_group) THEN
         PERFORM queen._raise('55P03', 'a seek or deletion of the group is in progress; retry the call');
     END IF;
+    -- 2. Work out where it starts.
     r_start := queen._subscription(r_pop);
     IF NOT r_start.is_returning AND (r_start.mode = 'all' OR v_watermark IS NOT NULL) AND queen._is_wide(r_pop.queue_id) THEN
         PERFORM pg_advisory_xact_lock(queen._cursors_lock(r_pop.queue_id, v_group));
@@ -36,6 +43,7 @@ BEGIN
         END IF;
         v_passed_before := date_trunc('second', coalesce(v_replay_from, v_watermark));
     END IF;
+    -- 3. Store the subscription, unless another pop has come first, and replace the watermark.
     DELETE FROM queen.consumer_groups_metadata m
     WHERE m.tenant_id = r_pop.tenant_id AND m.consumer_group = v_group AND m.queue_id = r_pop.queue_id AND m.kafka_only;
     INSERT INTO queen.consumer_groups_metadata (tenant_id, consumer_group, queue_id, subscription_mode,
@@ -51,7 +59,8 @@ BEGIN
     ELSE
         PERFORM queen._start_wide_search(r_pop.queue_id, v_group, v_passed_before, v_watermark);
     END IF;
-    -- A replay could do without any cursors, but those of a recent backlog are much cheaper to create together.
+    -- 4. Create the cursors. A group that starts in the past could do without any in a wide queue, but those of a recent backlog are
+    -- much cheaper to create together.
     SELECT queen._create_cursors(v_group, array_agg(head.id ORDER BY head.id), array_agg(start.committed ORDER BY head.id)) INTO v_created
     FROM (
         SELECT x.id, x.log_start, x.head_offset FROM queen.partition_head x
@@ -77,6 +86,8 @@ END $$;
  * partitions or from a seek, and what is pending there must stay visible. Every pop reads the list, so it takes at
  * most 1,000 of those partitions, and the watermark stops at the next.
  *
+ * The list is the watermark's column held, which has the pending partitions below it.
+ *
  * Locks:     the caller holds the group's locks on the watermark and the cursors, and took p_mark from _quiet_mark.
  * Bounds:    1,001 partitions; if the group has been active on the queue, also a lookup for each partition that its pops would
  *            search.
@@ -89,6 +100,7 @@ DECLARE
     v_written timestamptz[];
 BEGIN
     IF EXISTS (SELECT FROM queen.group_activity a WHERE a.queue_id = p_queue_id AND a.consumer_group = p_group) THEN
+        -- The pending partitions in which the group has a cursor. The 1,001st, if there is one, is where the watermark stops.
         SELECT array_agg(o.id), array_agg(o.last_write_at) INTO v_started, v_written
         FROM (
             SELECT s.id, s.last_write_at FROM unnest(queen._searched_partitions(p_queue_id, p_group)) u (id)
@@ -119,6 +131,7 @@ BEGIN
     END IF;
     v_timeout := queen._limit_lock_wait('50ms');
     r_pop.queue_id := coalesce(r_pop.queue_id, queen._ensure_queue(p_queue, r_pop.tenant_id));
+    -- A task with one_run_per is run by the conflating group "tasks".
     IF r_pop.consumer_group IN ('tasks', '__QUEUE_MODE__') AND queen._has_one_run_per(r_pop.tenant_id, p_queue) THEN
         IF r_pop.consumer_group <> 'tasks' THEN
             PERFORM queen._raise('QN409', format('task %s has one_run_per, so its jobs must be popped and acknowledged with the consumer '

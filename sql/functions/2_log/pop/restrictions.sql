@@ -19,15 +19,19 @@ BEGIN
     END IF;
     r_cursor := queen._lock_cursor(r_batch.partition_id, r_pop.consumer_group);
     IF r_batch.may_be_canceled THEN
+        -- A job that has been tried must not start again after its expiry.
         IF r_cursor.attempt_count > 0 THEN
             r_cursor := queen._end_late_batch(r_cursor, r_pop.queue_id, r_batch.log_start);
         END IF;
+        -- In an unordered partition, the cursor can pass a message whose cancellation has not committed, by making it an open one.
         -- An open message is due at once, so one that delayedProcessing or windowBuffer holds back must not become one.
+        -- So p_open_before is NULL for none, a time for those stored before it, or infinity for all.
         PERFORM queen._pass_canceled(r_cursor, p_open_before => CASE WHEN r_pop.unordered
             AND queen._is_due(r_pop.window_seconds, 0 /* p_delay */, r_batch.partition_id, r_batch.log_start, r_cursor.committed)
             THEN CASE WHEN r_pop.delay_seconds > 0 THEN clock_timestamp() - make_interval(secs => r_pop.delay_seconds)
                 ELSE 'infinity' END END);
     END IF;
+    -- Apply partitionRate and partitionConcurrency. NULL means no limit.
     r_batch.max_messages := floor(queen._partition_tokens(r_pop.partition_controls, r_cursor, clock_timestamp()));
     IF r_cursor.rate_counted_at > clock_timestamp() THEN
         -- The clock has stepped back, and the bucket would otherwise stay as it is until the clock has caught up.
@@ -50,7 +54,7 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._expiry_stop(r_pop queen._pop_request, r_batch queen._batch, p_first bigint) RETURNS bigint
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_next bigint;
+    v_next bigint; -- the first message after p_first that has an expiry
 BEGIN
     IF r_pop.conflates THEN
         p_first := greatest(r_batch.committed + 1, r_batch.log_start);
@@ -78,6 +82,7 @@ DECLARE
 BEGIN
     FOREACH r_batch IN ARRAY p_runs LOOP
         v_deliverable := 0;
+        -- The limit of 0 skips this loop for a due batch.
         FOR v_offset IN
             SELECT m.at FROM queen._message_offsets(r_batch.partition_id, r_pop.consumer_group, r_batch.first_offset,
                 CASE WHEN r_batch.kind = 'due' THEN 0 ELSE coalesce(r_batch.messages, 0) END) m
@@ -86,7 +91,8 @@ BEGIN
             IF v_deliverable = 0 THEN
                 v_stop := queen._expiry_stop(r_pop, r_batch, v_offset);
             END IF;
-            -- In this order, a cancellation that commits between the two tests is found by the second.
+            -- Count the message and go on, unless an open or a committed transaction has canceled it. The tests are separate
+            -- statements in this order, so that a cancellation that commits between them is found by the second.
             IF (v_offset >= v_stop) IS NOT TRUE AND NOT queen._is_being_canceled(r_pop.queue_id, r_batch.partition_id, v_offset) THEN
                 v_deliverable := v_deliverable + 1;
                 CONTINUE WHEN NOT queen._is_canceled(r_batch.partition_id, r_pop.consumer_group, v_offset);

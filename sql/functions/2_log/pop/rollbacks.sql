@@ -3,6 +3,7 @@ CREATE OR REPLACE FUNCTION queen._aborted(p_xid xid) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_next bigint := pg_snapshot_xmax(pg_current_snapshot())::text::bigint;
+    -- An xid has 32 bits, so its age is computed modulo 2^32. pg_xact_status needs the full id, and the ids below 3 are reserved.
     v_age bigint := (v_next - p_xid::text::bigint) & 4294967295;
 BEGIN
     RETURN CASE WHEN v_age BETWEEN 1 AND least(v_next - 3, 10000000)
@@ -15,6 +16,7 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._rolled_back(p_xmax xid) RETURNS boolean
 LANGUAGE plpgsql VOLATILE STRICT AS $$
 BEGIN
+    -- As a multixact id, it is tried only if it would be one of the last 1,000.
     IF mxid_age(p_xmax) BETWEEN 1 AND 1000 THEN
         BEGIN
             IF EXISTS (SELECT FROM pg_get_multixact_members(p_xmax) m WHERE queen._aborted(m.xid)) THEN
@@ -44,8 +46,9 @@ BEGIN
         SELECT o.id FROM queen._partition_states(r_pop.consumer_group) o
         WHERE o.queue_id = r_pop.queue_id AND o.last_write_at >= r_round.write_at
           AND (o.blocked_until > clock_timestamp()) IS NOT TRUE
-          AND (o.next_due <= clock_timestamp() OR o.head_offset > coalesce(o.committed, o.log_start - 1)
-              AND queen._is_due(r_pop.window_seconds, r_pop.delay_seconds, o.id, o.log_start, o.committed))
+          AND (o.next_due <= clock_timestamp() -- an open message may be due
+              OR (o.head_offset > coalesce(o.committed, o.log_start - 1)
+                  AND queen._is_due(r_pop.window_seconds, r_pop.delay_seconds, o.id, o.log_start, o.committed)))
         ORDER BY o.last_write_at LIMIT 256);
     RETURN ARRAY(
         SELECT u.id FROM unnest(v_ids || r_round.still_pending || p_include) u (id) GROUP BY u.id ORDER BY random());

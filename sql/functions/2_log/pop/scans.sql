@@ -4,6 +4,11 @@
 --
 -- Each scan looks at the group's cursor twice. The first look takes no lock, and passes over the partitions that are
 -- not ready. The second locks the cursor and checks it again, because another pop may have leased it in between.
+--
+-- The first look is the subquery candidate, and the second is locked. Both scans return the columns of _batch in order, with NULL in
+-- those that _choose_batches fills in. visited numbers the partitions that were read. may_be_canceled is false, or NULL if the cursor
+-- has never delivered. after_expiry means that the cursor has an expired lease, or messages that are isolated because of one.
+--
 -- _first_ready, _claim_one and _claim_unordered repeat the conditions of the scans, and must change with them.
 
 -- Scans the given distinct partitions in order. If p_listed_at is given, one is left out if it has been served since
@@ -22,8 +27,9 @@ BEGIN
     SELECT candidate.id, candidate.name, candidate.log_start, candidate.head_offset, candidate.has_gaps,
            greatest(locked.committed + 1, candidate.log_start) AS first_offset, NULL::bigint AS last_offset,
            NULL::integer AS messages, false AS isolated,
-           locked.ctid, locked.committed, locked.skipped, locked.attempt_offset, locked.attempt_end, locked.attempt_count, candidate.locker,
-           candidate.listed_at, candidate.visited, NULL::timestamptz AS last_write_at, NULL::timestamptz AS last_stamp, locked.handling,
+           locked.ctid AS cursor_tid, locked.committed, locked.skipped, locked.attempt_offset, locked.attempt_end, locked.attempt_count,
+           candidate.locker AS previous_locker, candidate.listed_at AS round_started_at,
+           candidate.visited, NULL::timestamptz AS last_write_at, NULL::timestamptz AS last_stamp, locked.handling,
            locked.next_due, NULL::text AS kind, NULL::integer AS leases, locked.may_be_canceled, NULL::integer AS max_messages,
            NULL::integer AS max_leases, locked.after_expiry
     FROM (
@@ -35,9 +41,11 @@ BEGIN
         ) listed
         CROSS JOIN LATERAL (SELECT * FROM queen._partition_states(r_pop.consumer_group) x WHERE x.id = listed.id OFFSET 0) state
         WHERE state.queue_id = r_pop.queue_id
+          -- It is not leased, in a back-off or at a limit, and has not been served since it was listed.
           AND (state.blocked_until > v_now OR state.claimed_at BETWEEN listed.listed_at AND v_now) IS NOT TRUE
-          AND (state.next_due <= v_now OR (state.head_offset <= state.committed) IS NOT TRUE
-              AND queen._is_due(r_pop.window_seconds, r_pop.delay_seconds, state.id, state.log_start, state.committed))
+          -- An open message may be due, or it has new messages (or no cursor) and no delay or window holds them back.
+          AND (state.next_due <= v_now OR ((state.head_offset <= state.committed) IS NOT TRUE
+              AND queen._is_due(r_pop.window_seconds, r_pop.delay_seconds, state.id, state.log_start, state.committed)))
         OFFSET 0
     ) candidate
     LEFT JOIN LATERAL (
@@ -66,8 +74,9 @@ BEGIN
     SELECT candidate.id, candidate.name, candidate.log_start, candidate.head_offset, candidate.has_gaps,
            greatest(locked.committed + 1, candidate.log_start) AS first_offset, NULL::bigint AS last_offset,
            NULL::integer AS messages, false AS isolated,
-           locked.ctid, locked.committed, locked.skipped, locked.attempt_offset, locked.attempt_end, locked.attempt_count, candidate.locker,
-           r_round.started_at, candidate.visited::integer, candidate.last_write_at, candidate.last_stamp, locked.handling,
+           locked.ctid AS cursor_tid, locked.committed, locked.skipped, locked.attempt_offset, locked.attempt_end, locked.attempt_count,
+           candidate.locker AS previous_locker, r_round.started_at AS round_started_at,
+           candidate.visited::integer, candidate.last_write_at, candidate.last_stamp, locked.handling,
            locked.next_due, NULL::text AS kind, NULL::integer AS leases, locked.may_be_canceled, NULL::integer AS max_messages,
            NULL::integer AS max_leases, locked.after_expiry
     FROM (
@@ -85,6 +94,7 @@ BEGIN
           AND queen._is_free(c.worker_id, c.lease_expires_at, c.retry_at, v_now)
         FOR UPDATE SKIP LOCKED
     ) locked ON true
+    -- It has new or due messages, is not blocked, and has not been served in this round.
     WHERE (candidate.head_offset > coalesce(candidate.committed, candidate.log_start - 1) OR candidate.next_due <= v_now)
       AND (candidate.blocked_until > v_now OR candidate.claimed_at BETWEEN r_round.started_at AND v_now) IS NOT TRUE
       -- Only a partition written since the round began can be too new, so the others need no lookup.

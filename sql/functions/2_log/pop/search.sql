@@ -12,13 +12,14 @@
 CREATE OR REPLACE FUNCTION queen._search(r_pop queen._pop_request, OUT slices queen.slice_row[], OUT is_full boolean)
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
+    -- The round as the previous pop has left it. Its started_at is NULL if there is none.
     r_saved queen._round := queen._load_round(r_pop, p_restart => false);
     r_round queen._round := r_saved;
     r_chosen queen._choice;
-    r_last queen._batch;
+    r_last queen._batch; -- the last partition that this pop serves
     v_started_at timestamptz;
     v_shuffle boolean;
-    v_rolled_back_id uuid;
+    v_rolled_back_id uuid; -- a partition whose previous pop has rolled back
     v_try_short_path boolean := r_pop.batch = 1 AND (r_pop.separate_leases OR r_pop.random_order) IS NOT TRUE
         AND queen._is_plain(r_pop);
 BEGIN
@@ -26,9 +27,10 @@ BEGIN
     LOOP
         v_started_at := coalesce(r_round.started_at, clock_timestamp());
         IF v_try_short_path THEN
+            -- The short path for one message. It leaves a partition without a cursor (cursor_tid) to the scans.
             r_last := queen._first_ready(r_pop, r_round);
             IF queen._rolled_back(r_last.previous_locker) THEN
-                v_rolled_back_id := r_last.partition_id; -- the lock has replaced the trace, so the scans will not find it
+                v_rolled_back_id := r_last.partition_id; -- this pop's lock has overwritten xmax, so the scans could not tell
             ELSIF r_last.cursor_tid IS NOT NULL AND r_pop.unordered THEN
                 slices := nullif(queen._claim_unordered(r_pop, r_last.partition_id, p_listed_at => NULL), '{}');
             ELSIF r_last.cursor_tid IS NOT NULL AND NOT queen._may_be_canceled(r_pop.queue_id, r_last.partition_id, r_last.committed) THEN
@@ -43,6 +45,7 @@ BEGIN
             END IF;
             v_try_short_path := r_last.partition_id IS NULL; -- if so, the scans would find nothing either
         END IF;
+        -- Scan the pending partitions below the watermark, and then those above it.
         IF r_round.still_pending <> '{}' AND NOT v_try_short_path THEN
             r_chosen := queen._choose_batches(r_pop, queen._scan_list(r_pop, r_round.still_pending,
                 array_fill(r_round.started_at, ARRAY[cardinality(r_round.still_pending)])), r_chosen.batches);
@@ -54,7 +57,7 @@ BEGIN
         r_round := queen._load_round(r_pop, p_restart => true);
     END LOOP;
 
-    -- The pop before this one may have failed on the first partition, so another gets a chance.
+    -- If the previous pop of the first partition has rolled back, its messages may always fail. Choose again in random order then.
     v_shuffle := r_chosen.batches IS NOT NULL AND (r_pop.random_order
         OR r_chosen.batches[1].partition_id = v_rolled_back_id OR queen._rolled_back(r_chosen.batches[1].previous_locker));
     IF v_shuffle THEN
@@ -75,7 +78,7 @@ BEGIN
     FOR i IN REVERSE coalesce(cardinality(r_chosen.batches), 0)..1 LOOP
         r_last := r_chosen.batches[i];
         EXIT WHEN r_last.partition_id = slices[cardinality(slices)].partition_id;
-        is_full := true;
+        is_full := true; -- this batch was not delivered, so a limit has been reached
     END LOOP;
     IF is_full THEN
         IF queen._is_worth_saving(r_saved, r_last) THEN

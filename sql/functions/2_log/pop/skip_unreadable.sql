@@ -5,6 +5,7 @@ CREATE OR REPLACE FUNCTION queen._skip_unreadable(r_pop queen._pop_request, r_ba
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_log_start bigint := (SELECT p.log_start FROM queen.log_partitions p WHERE p.id = r_batch.partition_id);
+    -- The cursor passes the batch, the deleted offsets, and any others before the group's next message.
     v_upto bigint := greatest(r_batch.last_offset, v_log_start - 1, (
         SELECT o.at - 1 FROM queen._message_offsets(r_batch.partition_id, r_pop.consumer_group,
             r_batch.last_offset + 1, 1) o));
@@ -22,6 +23,7 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._skip_other_groups(r_pop queen._pop_request, r_batch queen._batch) RETURNS queen._batch
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
+    -- Do nothing unless the first message from first_offset on is for another group only.
     IF (SELECT s.only_group <> r_pop.consumer_group FROM queen.log_segments s
         WHERE s.partition_id = r_batch.partition_id AND s.base_offset >= (
             SELECT max(x.base_offset) FROM queen.log_segments x

@@ -17,7 +17,7 @@ LANGUAGE sql STABLE AS $$
                 r_subscription.cursors_deleted_at)
         WHEN r_subscription.cursors_deleted_at IS NOT NULL
             THEN queen._position_since(p_partition_id, '-infinity', r_subscription.cursors_deleted_at)
-        ELSE -1 END)
+        ELSE -1 END) -- before the first message
 $$;
 
 /*
@@ -41,5 +41,6 @@ BEGIN
         RETURN coalesce(queen._first_base_since(p_partition_id, r_head.log_start, r_head.head_offset, p_since) - 1,
             r_head.head_offset);
     END IF;
+    -- From the position -1, the first delivery reports the offsets below the log start as missed.
     RETURN CASE WHEN r_head.created_at >= greatest(p_since, p_restarted_at) THEN -1 ELSE r_head.log_start - 1 END;
 END $$;

@@ -21,7 +21,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_loaded queen._pop_request := queen._load_queue(r_pop, p_queue);
 BEGIN
-    IF r_loaded.records_completions OR r_loaded.unordered THEN
+    IF r_loaded.records_completions OR r_loaded.unordered THEN -- a task or an unordered queue can have arrivals
         IF current_setting('transaction_isolation') = 'read committed' THEN
             PERFORM queen._move_for_pop(r_loaded.queue_id, p_key => p_partition);
         END IF;
@@ -36,14 +36,17 @@ BEGIN
     IF p_waited_ms > 0 THEN
         -- Starting at the head would skip the push that created the partition during the wait. An extra 30 s allows for
         -- delay between the caller and the database. This delivers nothing older, because partitions that existed at
-        -- the first call already have cursors. _subscription covers a deletion of those cursors.
+        -- the first call already have cursors. _subscription covers a deletion of those cursors. A wait counts up to a day.
         r_pop.new_since := least(r_pop.new_since,
             clock_timestamp() - make_interval(secs => 30 + least(p_waited_ms, 86400000) / 1000.0));
     END IF;
     r_pop.queue_id := r_loaded.queue_id;
+    -- The group cannot register while its deletion is in progress, so remember when it first asked.
     IF NOT queen._is_registered(r_loaded) AND r_loaded.has_controls THEN
         PERFORM queen._record_return(r_pop) WHERE queen._has_reset(r_pop.queue_id, r_pop.consumer_group);
     END IF;
+    -- A missing queue is created only by the first attempt of a pop that names no partition. On an existing queue, a pop of one
+    -- partition registers only if it asks for conflation.
     IF NOT queen._is_registered(r_loaded) AND (CASE WHEN r_loaded.queue_id IS NULL
         THEN p_partition IS NULL AND p_waited_ms IS NULL ELSE p_partition IS NULL OR p_conflation END) THEN
         -- A first pop that rolled back left no cursor, but its registration locked the queue row.

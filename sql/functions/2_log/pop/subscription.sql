@@ -3,6 +3,9 @@
  * Queue mode is always all. If start_at is set, new cursors start at that time. is_returning means that the group is
  * one of _returning_groups and must receive the queue from its first message; a time that it names takes precedence.
  *
+ * A returning group was reading a deleted queue of the same name. r_pop.new_since is the time from which a waiting pop counts messages
+ * as new.
+ *
  * Raises:    QN400 for an unparsable time.
  */
 CREATE OR REPLACE FUNCTION queen._subscription(
@@ -27,6 +30,7 @@ BEGIN
     start_at := CASE mode WHEN 'timestamp' THEN r_pop.subscription_from::timestamptz
         WHEN 'new' THEN r_pop.new_since END;
     IF mode = 'new' THEN
+        -- A group that was deleted starts when it first popped again (returned_at), but not before its deletion.
         SELECT * INTO r_deleted FROM queen.deleted_groups d
         WHERE d.queue_id = r_pop.queue_id AND d.consumer_group = r_pop.consumer_group;
         start_at := least(start_at, r_deleted.returned_at);

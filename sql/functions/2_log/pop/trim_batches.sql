@@ -12,7 +12,8 @@ DECLARE
     v_room integer;
 BEGIN
     FOREACH r_batch IN ARRAY p_batches LOOP
-        EXIT WHEN p_messages <= 0 OR p_leases = 0 AND r_batch.leases IS DISTINCT FROM 0;
+        -- A batch whose leases is 0 joins the lease of an earlier one, and NULL means that it needs one.
+        EXIT WHEN p_messages <= 0 OR (p_leases = 0 AND r_batch.leases IS DISTINCT FROM 0);
         -- A batch with several leases has one for each message.
         v_room := least(p_messages, CASE WHEN r_batch.leases > 1 THEN p_leases END);
         IF r_batch.messages > v_room THEN

@@ -1,3 +1,7 @@
+-- A group's watermark lets its searches skip finished partitions. In consumer_watermarks, last_empty_scan_at is its time, and
+-- last_empty_scan_id orders the partitions that have the same last_write_at. held lists those below it that are still pending. A search
+-- starts a second earlier (_watermark_bound), so the stored time is a second after the position that was reached.
+
 /*
  * Advances a group's scan watermark to the newest clock mark that precedes every running transaction. A push that is
  * still invisible has a later timestamp, so its partition stays above the watermark. Partitions below it with pending
@@ -24,8 +28,8 @@ DECLARE
     v_reached_at timestamptz;
     v_reached_id uuid;
     v_still_pending uuid[]; -- the new value of held
-    v_is_full boolean := false;
-    v_has_more boolean := false;
+    v_is_full boolean := false; -- it has stopped because the list is full
+    v_has_more boolean := false; -- it has stopped after p_rows
 BEGIN
     IF NOT pg_try_advisory_xact_lock_shared(queen._group_lock(p_queue_id, p_group))
        OR NOT pg_try_advisory_xact_lock(queen._watermark_lock(p_queue_id, p_group)) THEN
@@ -45,6 +49,7 @@ BEGIN
     v_reached_at := queen._watermark_bound(r_old.last_empty_scan_at);
     v_reached_id := coalesce(r_old.last_empty_scan_id, c_lowest_id);
     v_mark := queen._watermark_bound(greatest(r_old.last_empty_scan_at, v_mark, 'epoch'));
+    -- Remove the finished partitions from the list, and then add the pending ones between the old position and the mark.
     v_still_pending := ARRAY(
         SELECT u.id FROM unnest(r_old.held) u (id)
         WHERE (SELECT queen._is_pending(s.id, p_group, s.log_start, s.head_offset, s.committed, s.next_due)
@@ -54,8 +59,9 @@ BEGIN
         SELECT * FROM (
             -- The partitions of each second must be sorted, so the cursors are read afterwards.
             SELECT p.id, p.last_write_at, (
-                       -- A second lookup, so that the limits of finished partitions are not evaluated.
-                       SELECT CASE WHEN s.head_offset <= s.committed AND s.next_due > v_now
+                       -- The size up to which the list takes this partition. It is larger if the partition has only open messages
+                       -- that are not due, or is blocked. That is a second lookup, so that the limits of finished ones are not evaluated.
+                       SELECT CASE WHEN (s.head_offset <= s.committed AND s.next_due > v_now)
                            OR (SELECT b.blocked_until FROM queen._partition_states(p_group) b WHERE b.id = p.id) > v_now
                            THEN 20000 ELSE 1000 END
                        FROM queen._partition_states(p_group) s
@@ -78,7 +84,7 @@ BEGIN
         v_reached_id := r_partition.id;
         v_has_more := r_partition.is_last;
     END LOOP;
-    IF NOT (v_is_full OR v_has_more) THEN
+    IF NOT (v_is_full OR v_has_more) THEN -- it has examined everything before the mark
         v_reached_at := v_mark;
         v_reached_id := c_lowest_id;
     END IF;

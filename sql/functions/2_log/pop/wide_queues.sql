@@ -24,6 +24,8 @@ DECLARE
     v_held uuid[];
 BEGIN
     IF queen._is_wide(p_queue_id) THEN
+        -- Find the earliest watermark of the groups, and the pending partitions that they list below it. A group without a watermark
+        -- gives -infinity.
         SELECT min(queen._watermark_bound(watermarks.last_empty_scan_at)), array_agg(listed.id) FILTER (WHERE listed.id IS NOT NULL)
         INTO v_from, v_held
         FROM (
@@ -71,6 +73,8 @@ BEGIN
           AND (v_since < date_trunc('second', p_mark)) IS NOT FALSE -- otherwise the mark decides
         ORDER BY p.oldest_live_at LIMIT 1001
     ) o;
+    -- oldest_live_at is the time of a partition's oldest message, or NULL if it is empty. At most 1,000 partitions have a message from
+    -- before the 1,001st of these times, so the list can hold all that the watermark passes.
     watermark := date_trunc('second', least(p_mark, greatest(v_since, coalesce(v_oldest[1001], 'infinity'))));
     held := ARRAY(
         SELECT u.id FROM unnest(v_ids, v_written) u (id, at)

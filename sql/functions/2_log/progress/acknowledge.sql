@@ -1,6 +1,10 @@
 /*
  * Applies the ack that _decide_acks has decided on to a cursor that the caller holds, and returns the result. It also
  * refunds the tokens of unstarted messages and records the outcomes. p_offsets and p_statuses have an element for each item.
+ *
+ * The decision has the new position (committed) and count of failures (retries). Its stop_ fields describe the lowest item that is not
+ * completed, and are NULL if all are. released means that the lease ends, and finished that the whole batch is completed or the item at
+ * the stop has failed for good.
  */
 CREATE OR REPLACE FUNCTION queen._acknowledge(
     r_cursor queen.log_consumers,
@@ -51,7 +55,7 @@ BEGIN
 
     -- 3. The attempts. Consumers return unprocessed messages with retry, so those do not count as attempted. A conflated lease
     -- has only one.
-    IF r_decision.stop_status IN ('split', 'unstarted') OR r_decision.stop_status = 'retry' AND r_after.lease_conflated IS NOT TRUE THEN
+    IF r_decision.stop_status IN ('split', 'unstarted') OR (r_decision.stop_status = 'retry' AND r_after.lease_conflated IS NOT TRUE) THEN
         -- The messages that an earlier conflated delivery has covered have started, and must not expire.
         IF r_after.lease_conflated AND r_after.last_error IS NOT NULL AND r_after.failed_offset > r_after.committed THEN
             r_after.attempt_count := greatest(r_after.attempt_count, 2); -- _restart_attempts has left that delivery out
@@ -60,17 +64,19 @@ BEGIN
             THEN r_after.last_error_offset END;
     END IF;
     IF r_decision.finished THEN
+        -- The id of a lease that was completed in full is kept, so that a repeated ack is recognized.
         r_after.completed_lease_id := CASE WHEN r_decision.stop_offset IS NULL THEN nullif(r_ack.lease_id, '')
             ELSE r_after.completed_lease_id END;
         r_after.attempt_offset := NULL;
         r_after.attempt_count := 0;
     ELSIF r_decision.stop_status IN ('split', 'unstarted') AND r_after.committed < r_after.attempt_offset THEN
-        r_after.attempt_count := r_after.attempt_count - 1;
+        r_after.attempt_count := r_after.attempt_count - 1; -- this delivery of the batch's first message does not count
     END IF;
     IF r_decision.stop_status = 'unstarted' AND r_after.retry_at IS NOT NULL THEN -- the job is postponed
         IF r_after.lease_conflated AND r_after.last_error IS NULL THEN
             r_after.last_error_offset := r_decision.stop_offset; -- see _last_tried
         END IF;
+        -- The statistics record a postponement only in a job's first attempt.
         PERFORM queen._record_retries(ARRAY[queen._postponement(queen._run_outcome(r_cursor, r_after.committed + 1,
             r_decision.stop_offset, p_state => NULL), r_after.retry_at)])
         WHERE queen._deliveries(r_cursor, r_after.committed + 1) <= 1;
@@ -84,6 +90,7 @@ BEGIN
         r_after.last_error_at := CASE WHEN NOT r_decision.finished THEN clock_timestamp() END;
     END IF;
     IF r_decision.stop_status = 'failed' AND NOT r_decision.finished THEN
+        -- The message will be retried. On the queue of a task, the failed attempt is recorded for the statistics.
         r_after.failed_offset := r_decision.stop_offset;
         r_after.last_stack := v_stack;
         PERFORM queen._record_retries(ARRAY[queen._run_outcome(r_cursor, CASE WHEN r_cursor.lease_conflated THEN r_cursor.committed + 1

@@ -4,6 +4,10 @@
  * lease is not active, if its offset is outside the lease, or if its cursor is locked or appears earlier in the arrays.
  * A NULL p_tenant_id matches any tenant. p_from_worker means that no output of these messages can follow.
  *
+ * The arrays have an element for each lease. In the update, lease.upto is the last offset to complete, and lease.first_offset the
+ * first. The columns of the lease and of the attempts are cleared unless lease.partial is true. queue.records tells whether the queue
+ * is a task's, and is NULL if the tenant may not complete anything in it.
+ *
  * Locks:     the cursors, FOR UPDATE SKIP LOCKED; see also _touch_group. Never waits.
  */
 CREATE OR REPLACE FUNCTION queen._advance_cursors(
@@ -62,6 +66,7 @@ BEGIN
                 FROM queen.log_consumers x
                 WHERE x.partition_id = given.id AND x.consumer_group = given.consumer_group AND queue.records IS NOT NULL
                   AND x.worker_id = given.lease_id COLLATE "C" AND x.lease_expires_at > v_now
+                  -- The offset must lie in the unfinished part of the batch.
                   AND coalesce(given.upto, x.batch_end) BETWEEN least(x.committed + 1, x.batch_end) AND x.batch_end
                 FOR UPDATE SKIP LOCKED
             ) locked
@@ -70,13 +75,15 @@ BEGIN
         WHERE c.ctid = lease.ctid
         RETURNING lease.queue_id, c.consumer_group, queen._completion_result(lease.item,
             p_lease_released => lease.partial IS NOT TRUE,
+            -- A conflated lease has delivered one message, and p_conflated counts those that it has replaced.
             p_completed => CASE WHEN c.lease_conflated THEN (lease.partial IS NOT TRUE)::integer
                 WHEN lease.compacted THEN queen._count_messages(c.partition_id, lease.first_offset, lease.upto)
                 ELSE greatest(lease.upto - lease.first_offset + 1, 0) END,
             p_conflated => CASE WHEN c.lease_conflated AND lease.partial IS NOT TRUE THEN lease.upto - lease.committed - 1 END
         ) AS result, c.partition_id, lease.earlier, lease.upto,
-            lease.records AND lease.first_offset <= lease.upto
-                OR c.lease_conflated AND lease.partial IS NOT TRUE AND lease.first_offset < lease.upto AS has_outcome,
+            -- A task records every completion, and any other queue only one that replaces messages.
+            (lease.records AND lease.first_offset <= lease.upto)
+                OR (c.lease_conflated AND lease.partial IS NOT TRUE AND lease.first_offset < lease.upto) AS has_outcome,
             lease.partial IS NOT TRUE AND queen._is_long_lease(c.lease_acquired_at, clock_timestamp()) AS was_long
     LOOP
         v_completions := array_append(v_completions, r_done.result);

@@ -24,6 +24,7 @@ BEGIN
           AND m.consumer_group = ANY (ARRAY(
               SELECT c.consumer_group FROM queen.log_consumers c
               WHERE c.partition_id = ANY (v_ids) AND queen._matches_group(c.consumer_group, p_group)))
+          -- If the lease was not renewed, a wait may have replaced its id, which is then left only in awaited_lease_id.
           AND CASE WHEN p_renewed THEN m.lease_id ELSE m.awaited_lease_id END = p_lease_id COLLATE "C";
     ELSE
         UPDATE queen.log_consumers c SET awaited_lease_id = p_lease_id, lease_shared = c.lease_shared OR NOT p_renewed
@@ -44,7 +45,9 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_until timestamptz := clock_timestamp() + make_interval(secs => greatest(r_pop.lease_seconds, 15));
 BEGIN
-    IF (r_cursor.awaited_lease_id = r_cursor.worker_id COLLATE "C") IS NOT TRUE OR r_pop.max_deliveries = 0
+    IF (r_cursor.awaited_lease_id = r_cursor.worker_id COLLATE "C") IS NOT TRUE -- the consumer has not asked for a wait
+       OR r_pop.max_deliveries = 0 -- crashes have no limit
+       -- In these cases, _expire_lease does not blame the message for a crash anyway.
        OR r_cursor.lease_shared OR r_cursor.lease_timed_out OR r_cursor.stopping_lease_id = r_cursor.worker_id COLLATE "C" THEN
         RETURN false;
     ELSIF NOT queen._is_open_lease(r_cursor.worker_id) AND queen._is_single(r_cursor) THEN

@@ -8,6 +8,7 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT p_name COLLATE "C" NOT LIKE '%backend %'
 $$;
 
+-- Returns the key of such a row. The offset is padded to the 19 digits of a bigint, so that the keys sort by offset.
 CREATE OR REPLACE FUNCTION queen._awaited_key(p_partition_id uuid, p_offset bigint, p_group text) RETURNS text
 LANGUAGE sql STABLE AS $$
     SELECT concat('awaited/', p_partition_id, '/', lpad(p_offset::text, 19, '0'), '/', p_group)
@@ -30,6 +31,7 @@ DECLARE
     v_leased_at timestamptz;
     v_tenant uuid;
 BEGIN
+    -- Find the offsets of the lease. They stay NULL unless its consumer may be a worker.
     IF queen._is_open_lease(p_lease_id) THEN
         -- A worker's unordered lease has one job.
         SELECT m."offset", least(m."offset", p_last), m.leased_at INTO v_first, v_last, v_leased_at FROM queen.log_open_messages m
@@ -42,6 +44,7 @@ BEGIN
         WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group
           AND (c.worker_id = p_lease_id COLLATE "C" AND queen._may_be_worker(c.worker_name)) IS TRUE;
     END IF;
+    -- v_tenant is set only if a definition of the task shows that workers run it in this group.
     IF v_first <= v_last THEN
         SELECT q.tenant_id INTO v_tenant FROM queen.queues q
         WHERE q.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = p_partition_id)
@@ -56,6 +59,7 @@ BEGIN
             p_expect => NULL, p_now => v_now)
         FROM generate_series(v_first, v_last) job (at), queen._live_delivery(p_partition_id, p_group, job.at, p_lease_id, v_now) live
         WHERE (
+            -- An output that was written since the lease began is this attempt's own.
             SELECT k.updated_at >= v_leased_at FROM queen.kv k
             WHERE k.tenant_id = v_tenant AND k.namespace = 'regent.jobs' AND k.key = queen._output_key(p_partition_id, job.at, p_group)
         ) IS NOT TRUE;
@@ -71,6 +75,7 @@ CREATE OR REPLACE FUNCTION queen._end_awaiting(p_tenant_id uuid, p_partition_id 
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_tenant uuid := coalesce(p_tenant_id, (SELECT o.tenant_id FROM queen._owner(p_partition_id) o));
+    -- The range of keys covers all offsets up to p_last, or for an open lease only that one. '' and '~' are the bounds for the group.
     v_low text COLLATE "C" := queen._awaited_key(p_partition_id, CASE WHEN queen._is_open_lease(p_lease_id) THEN p_last ELSE 0 END, '');
     v_high text COLLATE "C" := queen._awaited_key(p_partition_id, p_last, '~');
 BEGIN

@@ -5,6 +5,9 @@
 /*
  * Cancels the jobs of runs that have the same queue and group, up to the first partition that it would have to wait for.
  *
+ * The result has the number of runs that it has dealt with, the number of jobs that it has canceled (changed), and how many of those
+ * have not ended yet (canceling).
+ *
  * Locks:     _cancellation_lock in shared mode; as _hold_deliveries; the open messages, SKIP LOCKED.
  * Isolation: READ COMMITTED.
  * Bounds:    the given jobs, and as _finish_canceled.
@@ -13,6 +16,7 @@ CREATE OR REPLACE FUNCTION queen._cancel_runs(p_runs queen._job_run[]) RETURNS q
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_first queen._job_run := p_runs[1];
+    -- The number of runs in the first partition.
     v_leading integer := (SELECT count(*) FROM unnest(p_runs) run WHERE run.partition_id = r_first.partition_id);
     v_at timestamptz := clock_timestamp();
     v_finished bigint;
@@ -21,6 +25,7 @@ DECLARE
     v_item integer;
     r_changes queen._job_changes;
 BEGIN
+    -- These two statements make pops look for cancellations; see cancel_locks.sql.
     PERFORM pg_advisory_xact_lock_shared(queen._cancellation_lock(r_first.queue_id));
     PERFORM nextval('queen.cancellation_count');
     -- Step after step needs the cursor of a large partition, so its rows are written before that is locked.
@@ -29,7 +34,8 @@ BEGIN
     p_runs := p_runs[:r_changes.runs];
     PERFORM queen._store_cancellations(p_runs[v_leading + 1:], v_at);
 
-    -- A job that has finished since it was selected keeps its state.
+    -- A job that has finished since it was selected keeps its state, so its new row is deleted again. Such a job lies at or below
+    -- the cursor and is not open. canceled_at identifies the rows of this call.
     DELETE FROM queen.log_cancellations d WHERE d.ctid = ANY (ARRAY(
         SELECT k.ctid FROM unnest(p_runs) run
         CROSS JOIN LATERAL (
@@ -45,6 +51,7 @@ BEGIN
     GET DIAGNOSTICS v_finished = ROW_COUNT;
     r_changes.changed := (SELECT sum(run.jobs) FROM unnest(p_runs) run) - v_finished;
     r_changes.canceling := 0;
+    -- If the task has the hook on_cancel, or a check watches the jobs, request the hooks. That may defer their cancellations.
     PERFORM queen._request_cancel_hooks(run.queue_id, run.partition_id, coalesce(run.consumer_group, ''), run.offsets * (
         SELECT coalesce(range_agg(queen._just(x."offset")), '{}') FROM queen.log_cancellations x
         WHERE x.partition_id = run.partition_id AND x."offset" >= lower(run.offsets) AND x."offset" < upper(run.offsets)
@@ -80,6 +87,7 @@ BEGIN
     FROM unnest(p_runs) run, queen._each_offset(run.offsets) o
     ON CONFLICT DO NOTHING;
     PERFORM queen._alert_watchers(run.partition_id, lower(run.offsets), upper(run.offsets) - 1) FROM unnest(p_runs) run;
+    -- Follow each job back through its redrives, and cancel the earlier messages that are still stored.
     WITH RECURSIVE origins (partition_id, at, consumer_group) AS (
         SELECT x.origin_partition_id, x.origin_offset, x.consumer_group FROM unnest(p_runs) run CROSS JOIN LATERAL (
             SELECT * FROM queen.log_redrives y
@@ -116,6 +124,7 @@ DECLARE
     r_cursor queen.log_consumers;
     r_partition record;
 BEGIN
+    -- 1. Delete the open messages that have no live lease, and count the others.
     WITH open AS MATERIALIZED (
         SELECT m.* FROM unnest(p_runs) run CROSS JOIN LATERAL (
             SELECT x.ctid AS tid, x.lease_id IS NOT NULL AND x.due_at > v_now AS is_leased FROM queen.log_open_messages x
@@ -130,7 +139,7 @@ BEGIN
     SELECT array_agg(queen._message_outcome(d.message, 'canceled')), (SELECT count(*) FROM open o WHERE o.is_leased)
     INTO v_outcomes, v_leased FROM dropped d;
 
-    -- A loop, because the functions of this folder change one cursor at a time.
+    -- 2. Move each cursor past the canceled messages after it. A loop, because the functions of this folder change one cursor at a time.
     FOR r_partition IN
         SELECT x.cursor, p.log_start, p.removed_frames > 0 OR (p.restricted_to > (x.cursor).committed) IS TRUE AS has_gaps, run.offsets
         FROM (SELECT y.partition_id, range_agg(y.offsets) AS offsets FROM unnest(p_runs) y GROUP BY 1) run
@@ -143,13 +152,16 @@ BEGIN
         r_partition.offsets := r_partition.offsets * queen._offsets(r_cursor.committed + 1, upper(r_partition.offsets));
         CONTINUE WHEN isempty(r_partition.offsets);
         IF r_cursor.lease_expires_at > v_now THEN
+            -- A leased cursor stays. The canceled messages of its batch count as leased; of a conflated one, only the last does.
             v_leased := v_leased + queen._count_offsets(r_partition.offsets
                 * queen._offsets(CASE WHEN r_cursor.lease_conflated THEN r_cursor.batch_end ELSE 0 END, r_cursor.batch_end));
         ELSIF r_partition.has_gaps OR r_cursor.lease_conflated
             OR lower(r_partition.offsets) <> greatest(r_cursor.committed + 1, r_partition.log_start) THEN
+            -- The messages are not simply the offsets that follow the cursor.
             PERFORM queen._pass_canceled(r_cursor, p_open_before => NULL);
         ELSE
             -- This is what _pass_canceled would do, but with one outcome and without reading the messages.
+            -- v_run is the first unbroken range of the offsets. It ends at the lowest offset that is missing from them.
             v_run := int8range(lower(r_partition.offsets),
                 lower(queen._offsets(lower(r_partition.offsets), upper(r_partition.offsets)) - r_partition.offsets));
             v_outcomes := array_append(v_outcomes, queen._run_outcome(r_cursor, lower(v_run), upper(v_run) - 1, 'canceled'));
@@ -157,6 +169,7 @@ BEGIN
             r_cursor.skipped := queen._unreported(r_cursor, r_partition.log_start);
             r_cursor := queen._after_offset(r_cursor, upper(v_run) - 1);
             PERFORM queen._store_cursor(r_cursor);
+            -- The message after the range may have been canceled earlier, or have expired.
             IF queen._is_canceled(r_cursor.partition_id, v_group, upper(v_run))
                 OR queen._is_too_late(r_cursor.partition_id, v_group, upper(v_run), v_now) THEN
                 PERFORM queen._pass_canceled(r_cursor, p_open_before => NULL);

@@ -8,6 +8,7 @@
 CREATE OR REPLACE FUNCTION queen._hold_deliveries(p_runs queen._job_run[]) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
+    -- True if the first run has no cursor and could not be given one.
     v_stops_queue boolean := queen._create_run_cursors(p_runs[:1]) = 0;
     v_with_cursor integer;
 BEGIN
@@ -43,6 +44,8 @@ BEGIN
        AND pg_try_advisory_xact_lock_shared(queen._tenant_group_lock(r_subscription.tenant_id, v_group))
        AND pg_try_advisory_xact_lock_shared(queen._cursors_lock(v_queue_id, v_group)) THEN
         r_subscription := queen._stored_subscription(v_queue_id, v_group); -- a seek or deletion may have come first
+        -- Leave out a partition for which the group has deleted messages to report, and all of them during a seek or deletion of the
+        -- group that runs in steps (a reset).
         v_locked := ARRAY(
             SELECT p.id FROM unnest(v_missing) u (id) CROSS JOIN LATERAL (
                 SELECT x.id FROM queen.log_partitions x
@@ -56,6 +59,7 @@ BEGIN
         WHERE (SELECT true FROM queen.log_consumers c WHERE c.partition_id = u.id AND c.consumer_group = v_group) IS NULL;
     END IF;
     RETURN coalesce((
+        -- The first run whose cursor was missing and could not be created ends the count.
         SELECT min(u.ordinality) - 1 FROM unnest(p_runs) WITH ORDINALITY u
         WHERE (u.partition_id IN (SELECT unnest(v_missing) EXCEPT SELECT unnest(v_locked))) IS TRUE), cardinality(p_runs));
 END $$;

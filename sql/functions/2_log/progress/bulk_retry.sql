@@ -1,5 +1,5 @@
 /*
- * Locks the cursors of runs that have the same group, and returns how many runs precede the first whose cursor is taken.
+ * Locks the cursors of runs that have the same group, and returns how many runs precede the first whose cursor is locked elsewhere.
  * It waits only for that of the first run, while it holds no other.
  */
 CREATE OR REPLACE FUNCTION queen._lock_runs(p_runs queen._job_run[]) RETURNS integer
@@ -22,6 +22,9 @@ END $$;
 /*
  * Does what _end_backoff does for runs that have the same group, up to the first partition that it would have to wait for.
  * It leaves out the jobs that sleep or wait, because they would only wait again.
+ *
+ * That is, it makes jobs in a back-off due now. The result has the number of runs that it has dealt with, and in changed that of the
+ * jobs.
  *
  * Locks:     the cursors, of which it waits only for the first; then the open messages.
  * Isolation: READ COMMITTED.
@@ -54,11 +57,13 @@ BEGIN
                   AND x.due_at > v_now OFFSET 0) o))
         RETURNING m.partition_id
     ), ended AS (
+        -- For each partition, open counts the open messages that are now due, and next the jobs that wait for the cursor's back-off.
         SELECT e.partition_id, sum(e.open) AS open, sum(e.next) AS next
         FROM (
-            SELECT m.partition_id, 1, 0 FROM messages m
+            SELECT m.partition_id, 1 AS open, 0 AS next FROM messages m
             UNION ALL
-            SELECT run.partition_id, 0, queen._count_offsets(run.offsets * queen._offsets(backing_off.committed + 1, upper(run.offsets)))
+            SELECT run.partition_id, 0 AS open,
+                queen._count_offsets(run.offsets * queen._offsets(backing_off.committed + 1, upper(run.offsets))) AS next
             FROM unnest(p_runs) run CROSS JOIN LATERAL (
                 SELECT x.committed FROM queen.log_consumers x
                 WHERE x.partition_id = run.partition_id AND x.consumer_group = v_group AND x.retry_at > v_now OFFSET 0) backing_off

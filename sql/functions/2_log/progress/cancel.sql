@@ -11,7 +11,8 @@ BEGIN
         WHERE x.partition_id = p_partition_id AND x."offset" = p_offset AND x.consumer_group IN ('', p_group));
 END $$;
 
--- Returns the mode of a message's cancellation for a group, or NULL if it has none. Only the group's own row can have another than final.
+-- Returns the mode of a message's cancellation for a group, or NULL if it has none. The mode is final, deferred (the job
+-- ends after its children and its hook) or forced (their hooks are skipped). The row for all groups is always final.
 CREATE OR REPLACE FUNCTION queen._cancellation_mode(p_partition_id uuid, p_group text, p_offset bigint) RETURNS text
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
@@ -65,11 +66,12 @@ BEGIN
           AND queen._matches_group(x.consumer_group, nullif(r_cancellation.consumer_group, ''))
     LOOP
         r_delivery := queen._cursor_at(r_cursor, r_cancellation."offset");
+        -- Wait for the cursor only if the message is in a leased batch or behind a back-off.
         IF r_cancellation."offset" <= r_delivery.batch_end OR r_delivery.retry_at > clock_timestamp() THEN
             v_done := queen._await_cursor(r_cancellation.partition_id, r_cursor.consumer_group) AND v_done;
         END IF;
         PERFORM queen._settle_canceled(r_cancellation.partition_id, r_cursor.consumer_group, r_cancellation."offset");
-        -- The messages that it has replaced still need the dead letter.
+        -- Delete a dead letter that is newer than the cancellation, unless messages that this one has replaced still need it.
         DELETE FROM queen.log_dlq d WHERE d.ctid = ANY (ARRAY(
             SELECT x.ctid FROM queen.log_dlq x
             WHERE x.partition_id = r_cancellation.partition_id AND x."offset" = r_cancellation."offset"
@@ -150,6 +152,8 @@ END $$;
  * from before p_open_before that an open transaction has canceled, which become open messages in case it rolls back.
  * A message whose cancellation is deferred is postponed, so in an ordered partition the cursor stops before it.
  *
+ * p_open_before is compared with the time at which a message was stored. NULL means that none becomes open.
+ *
  * Locks:     the caller holds the cursor, which has no live lease.
  * Bounds:    10,000 messages.
  */
@@ -169,6 +173,8 @@ BEGIN
         FROM queen._message_offsets(r_cursor.partition_id, r_cursor.consumer_group, greatest(r_cursor.committed + 1, v_log_start), 10000)
     LOOP
         v_mode := queen._cancellation_mode(r_cursor.partition_id, r_cursor.consumer_group, r_message.at);
+        -- A message that has not started by its expiry counts as canceled. Only the first one can have been delivered and postponed
+        -- before, and may then need its hook. undecided means that an open transaction may have canceled it.
         IF v_mode IS NULL AND queen._expiry_of(r_cursor.partition_id, r_message.at) <= clock_timestamp()
            AND NOT r_message.at <@ queen._started(r_cursor.attempt_offset, r_cursor.attempt_end, r_cursor.attempt_count)
            AND NOT queen._ignores_expiry(r_cursor.partition_id, r_cursor.consumer_group) THEN
@@ -176,6 +182,7 @@ BEGIN
                 THEN queen._defer_expired(r_cursor.partition_id, r_cursor.consumer_group, r_message.at) ELSE 'final' END;
             EXIT WHEN v_mode = 'undecided';
         END IF;
+        -- The cases are a deferred cancellation, any other that has committed, one in an open transaction, and none.
         IF v_mode = 'deferred' THEN
             v_stops_at_deferred := NOT queen._is_unordered(r_cursor.partition_id, r_cursor.consumer_group);
             EXIT WHEN v_stops_at_deferred;

@@ -9,6 +9,8 @@
 
 -- Reports whether another transaction holds an advisory lock in shared mode. If it is held in exclusive mode, the holder
 -- is only making this test. Nothing can interrupt the expression between its calls. The function is inlined.
+--
+-- It takes the lock and releases it at once. The unlock functions return true, so the first branch is always false.
 CREATE OR REPLACE FUNCTION queen._is_locked(p_lock bigint) RETURNS boolean
 LANGUAGE sql VOLATILE AS $$
     SELECT CASE WHEN pg_try_advisory_lock(p_lock) THEN NOT pg_advisory_unlock(p_lock)
@@ -75,11 +77,14 @@ DECLARE
     v_count integer := queen._cancellations_so_far();
     v_at timestamptz;
 BEGIN
-    PERFORM set_config('regent.cancellations', (v_count + 1)::text, true), queen._count_lock(64); -- see _new_pop
+    -- Step 1. A counted lock makes _new_pop look for the cancellations of its own transaction. 64 is the room for locks that PostgreSQL
+    -- allows for each session.
+    PERFORM set_config('regent.cancellations', (v_count + 1)::text, true), queen._count_lock(64);
     PERFORM pg_advisory_xact_lock_shared(queen._cancellation_lock(p_queue_id));
     PERFORM pg_advisory_xact_lock(CASE WHEN v_count < 100 THEN queen._message_lock(p_partition_id, p_offset)
         ELSE queen._all_messages_lock(p_queue_id) END);
     PERFORM nextval('queen.cancellation_count');
+    -- Step 2. Each block waits for its locks, and then raises an error that it catches, because a rollback releases them.
     BEGIN
         PERFORM pg_advisory_xact_lock(queen._first_delivery_lock(q.id)),
             pg_advisory_xact_lock(queen._first_delivery_lock(q.tenant_id))

@@ -1,10 +1,13 @@
 /*
  * The short path of _move_arrivals and _pop for a worker that keeps up with its task. It appends all arrivals to a pooled
  * partition, and gives each a lease of its own. Returns an empty array if there are none. Returns NULL, having written nothing,
- * unless the request wants all of them, they are recent and have no key, priority or mark, and the group has received all earlier
- * messages of that partition. The comments of _append_groups, _write_segments and _claim_unordered explain its phases.
+ * unless the request wants all of them, they are recent and have no key, priority, cancellation or signal, and the group has
+ * received all earlier messages of that partition. The caller then runs the general code.
  *
- * It sends no hint, because it leaves nothing for the other workers of the group.
+ * A pooled partition is one of a set from which each writer takes any that is not locked. r_pop.max_partitions is the number of
+ * leases that the worker wants. The result is one slice, with the lease id of its first job; see _message_lease.
+ *
+ * It sends no hint (a notification to the servers), because it leaves nothing for the other workers of the group.
  *
  * Locks:     the arrivals, a pooled partition and the cursor, all SKIP LOCKED.
  * Isolation: READ COMMITTED.
@@ -17,9 +20,9 @@ DECLARE
     v_until timestamptz;
     r_jobs record;
     r_partition record;
-    v_first bigint;
+    v_first bigint; -- the jobs get the offsets from v_first to v_last
     v_last bigint;
-    v_stamp timestamptz;
+    v_stamp timestamptz; -- the timestamp of the new segment
     v_next_due timestamptz;
     v_seed bigint;
     v_id text COLLATE "C";
@@ -32,7 +35,7 @@ BEGIN
     SELECT count(*)::integer AS frames, array_agg(arrived.ctid) AS tids, array_agg(arrived.id::text) AS ids,
         array_agg(arrived.payload) AS payloads,
         CASE WHEN count(arrived.headers) > 0 THEN array_agg(arrived.headers) END AS headers,
-        sum(36 + octet_length(arrived.payload) + coalesce(octet_length(arrived.headers), 0)) AS bytes,
+        sum(36 + octet_length(arrived.payload) + coalesce(octet_length(arrived.headers), 0)) AS bytes, -- an id has 36 characters
         min(arrived.id::text COLLATE "C") AS lowest, max(arrived.id::text COLLATE "C") AS highest,
         tstzrange(min(arrived.enqueued_at), max(arrived.enqueued_at), '[]') AS enqueued,
         max(arrived.priority_base + num_nonnulls(arrived.key, arrived.canceled_at, arrived.signal_hash)) = 0 AS are_plain
@@ -42,13 +45,15 @@ BEGIN
             SELECT x.ctid, x.* FROM queen.arrivals x
             WHERE x.queue_id = r_pop.queue_id AND x.position >= lower(possible.positions) AND x.position < upper(possible.positions)
             ORDER BY x.position FOR UPDATE SKIP LOCKED) free
-        LIMIT v_max_jobs + 1) arrived;
+        LIMIT v_max_jobs + 1) arrived; -- one more shows that there are too many
     IF r_jobs.frames = 0 THEN
         PERFORM queen._touch_group(r_pop.queue_id, r_pop.consumer_group, r_pop.lease_seconds);
         RETURN '{}';
     ELSIF r_jobs.frames > v_max_jobs OR NOT r_jobs.are_plain THEN
         RETURN NULL;
     END IF;
+    -- written_at is NULL if the partition row must be updated whatever its age. highest will be the highest id that the partition has
+    -- stored. The pool with the base 0 is that of normal priority.
     SELECT p.id, p.name, p.log_start, p.txns_start, p.last_offset, p.last_stamp, p.last_cum,
         CASE WHEN NOT p.settled AND p.oldest_live_at IS NOT NULL AND p.oldest_txn_at IS NOT NULL THEN p.last_write_at END AS written_at,
         NULL::text COLLATE "C" AS highest
@@ -59,6 +64,7 @@ BEGIN
     END IF;
 
     -- Find the partition's end, and move the cursor if it is there.
+    -- The partition row may lag behind its newest segment. last_cum becomes the partition's total of bytes, including the new jobs.
     SELECT greatest(r_partition.last_offset, s.end_offset) + 1, greatest(r_partition.last_stamp, s.created_at),
         s.cum_bytes + r_jobs.bytes, (
         SELECT t.high FROM queen.log_txns t
@@ -67,6 +73,7 @@ BEGIN
     WHERE s.partition_id = r_partition.id AND s.base_offset >= r_partition.log_start ORDER BY s.base_offset DESC LIMIT 1;
     v_now := clock_timestamp();
     v_until := v_now + r_pop.lease_seconds * interval '1 second';
+    -- Timestamps must increase with the offset, and must not fall below a watermark, even if the clock has stepped back.
     v_stamp := greatest(v_now, now(), queen._clock_floor(), r_partition.last_stamp + interval '1 microsecond');
     v_last := v_first + r_jobs.frames - 1;
     UPDATE queen.log_consumers c
@@ -75,9 +82,10 @@ BEGIN
     WHERE c.ctid = (
         SELECT x.ctid FROM queen.log_consumers x
         WHERE x.partition_id = r_partition.id AND x.consumer_group = r_pop.consumer_group AND x.committed = v_first - 1
-          AND queen._is_clean(x, v_now)
-          AND r_partition.highest IS NOT NULL AND r_jobs.enqueued <@ queen._prompt_arrivals(v_stamp)
-          AND NOT EXISTS (SELECT FROM queen.clock_marks m WHERE m.marked_at > v_stamp)
+          AND queen._is_clean(x, v_now) -- it has no lease or back-off, and no open message is due
+          AND r_partition.highest IS NOT NULL -- the newest segment still has its sidecar row
+          AND r_jobs.enqueued <@ queen._prompt_arrivals(v_stamp) -- the jobs are recent enough to be found by their time
+          AND NOT EXISTS (SELECT FROM queen.clock_marks m WHERE m.marked_at > v_stamp) -- no watermark can be later
         FOR UPDATE SKIP LOCKED)
     RETURNING c.next_due INTO v_next_due;
     IF NOT FOUND THEN
@@ -89,6 +97,7 @@ BEGIN
     FOREACH v_id IN ARRAY r_jobs.ids LOOP
         v_hashes := array_append(v_hashes, hashtextextended(v_id, v_seed));
     END LOOP;
+    -- An id is normally found by the range of its segment's ids. If that overlaps an earlier range, each id needs a row instead.
     IF r_jobs.lowest <= r_partition.highest THEN
         INSERT INTO queen.log_hashes (partition_id, hash, "offset")
         SELECT r_partition.id, unnest(v_hashes), generate_series(v_first, v_last)
@@ -105,13 +114,13 @@ BEGIN
         greatest(r_partition.highest, r_jobs.highest), v_out_of_order);
     DELETE FROM queen.arrivals a WHERE a.ctid = ANY (r_jobs.tids);
     IF r_partition.written_at IS NULL OR v_stamp - r_partition.written_at > interval '1 second' THEN
-        PERFORM queen._record_head(r_partition.id, v_last, v_stamp, r_partition.last_cum);
+        PERFORM queen._record_head(r_partition.id, v_last, v_stamp, r_partition.last_cum); -- about once a second
     END IF;
     IF queen._is_announcing() THEN
         PERFORM queen._announce_change();
     END IF;
 
-    -- Lease the jobs.
+    -- Lease the jobs. r_pop.workers has one name for all, or one for each lease.
     v_lease := queen._draw_open_lease_id(r_partition.id, v_first, 1);
     INSERT INTO queen.log_open_messages (partition_id, consumer_group, "offset", lease_id, due_at, leased_at,
         lease_ahead, lease_shared, worker_name)
@@ -120,8 +129,9 @@ BEGIN
         nullif(r_pop.workers[CASE WHEN cardinality(r_pop.workers) > 1 THEN m.at - v_first + 1 ELSE 1 END], '')
     FROM (SELECT generate_series(v_first, v_last) AS at) m;
     PERFORM queen._touch_group(r_pop.queue_id, r_pop.consumer_group, r_pop.lease_seconds);
-    RETURN ARRAY[ROW(r_partition.id, r_partition.name, v_last, NULL /* skipped */, v_lease, v_until, 1 /* delivery_attempt */, v_stamp,
-        v_id_base, v_first, NULL /* message_ids */, v_first, v_last, r_jobs.payloads, r_jobs.ids, NULL /* keys */, NULL /* trace_ids */,
-        NULL /* producer_subs */, NULL /* offsets */, r_jobs.headers, NULL /* handling */, date_part('epoch', v_next_due - v_now),
-        CASE WHEN r_pop.retry_limit <= 0 THEN v_last END, NULL /* journaled */)::queen.slice_row];
+    RETURN ARRAY[ROW(r_partition.id, r_partition.name, v_last /* head_offset */, NULL /* skipped */, v_lease, v_until,
+        1 /* delivery_attempt */, v_stamp /* created_at */, v_id_base, v_first /* segment_base */, NULL /* message_ids */, v_first, v_last,
+        r_jobs.payloads, r_jobs.ids, NULL /* keys */, NULL /* trace_ids */, NULL /* producer_subs */, NULL /* offsets */, r_jobs.headers,
+        NULL /* handling */, date_part('epoch', v_next_due - v_now) /* due_in_seconds */,
+        CASE WHEN r_pop.retry_limit <= 0 THEN v_last END /* last_attempt_to */, NULL /* journaled */)::queen.slice_row];
 END $$;

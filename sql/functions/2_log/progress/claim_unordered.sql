@@ -6,6 +6,10 @@
  *
  * PostgreSQL prepares each expression that a transaction reaches, so what a single message does not need is in branches.
  *
+ * A plain request has no conflation, controls, priorities or delay, and a clean cursor has no lease, back-off or due message.
+ * p_listed_at is when the server found the partition ready; if another pop has served it since, this one declines. With an
+ * unordered_batch of 1, each message gets its own lease, and max_partitions is the number of leases.
+ *
  * Locks:     the cursor, FOR UPDATE SKIP LOCKED.
  * Isolation: READ COMMITTED.
  */
@@ -39,7 +43,7 @@ BEGIN
     SELECT p.name, p.log_start, greatest(p.restricted_to, p.last_gap), p.last_offset
     INTO v_partition, v_log_start, v_irregular_to, v_head
     FROM queen.log_partitions p
-    -- IS TRUE rules out the indexes on queue_id.
+    -- IS TRUE rules out the indexes on queue_id. The last test leaves out a compacted partition, but not one with gaps.
     WHERE p.id = p_id AND (p.queue_id = r_pop.queue_id) IS TRUE AND (p.removed_frames = 0 OR p.last_gap IS NOT NULL);
     -- The newest segment has the head, and usually the message too.
     SELECT * INTO r_segment FROM queen.log_segments s
@@ -61,12 +65,15 @@ BEGIN
         IF r_pop.separate_leases AND r_pop.unordered_batch = 1 THEN
             v_last := least(v_head, v_committed + r_pop.max_partitions);
         END IF;
+        -- Decline too many messages, and a lease that could have more than one.
         IF v_last - v_committed > c_max_messages
            OR (CASE WHEN r_pop.separate_leases THEN r_pop.unordered_batch ELSE r_pop.batch END) > 1 THEN
             RETURN NULL;
         END IF;
     END IF;
-    IF r_pop.lease_id IS NOT NULL OR v_first < v_log_start OR v_first <= v_irregular_to
+    IF r_pop.lease_id IS NOT NULL -- a pop by labels continues a lease from another queue
+       OR v_first < v_log_start -- retention has passed the cursor
+       OR v_first <= v_irregular_to
        OR queen._may_be_canceled(r_pop.queue_id, p_id, v_committed) THEN
         RETURN NULL;
     END IF;
@@ -83,6 +90,7 @@ BEGIN
         v_low := v_offset - r_segment.base_offset + 1;
         v_high := v_end - r_segment.base_offset + 1;
         v_payloads := r_segment.payloads[v_low : v_high];
+        -- Decline a segment that has lost messages, is for one group only, ends too early or lacks the payload.
         IF r_segment.offsets IS NOT NULL OR r_segment.only_group IS NOT NULL OR r_segment.end_offset < v_end OR v_payloads[1] IS NULL THEN
             RETURN NULL;
         ELSIF v_last > v_first THEN
@@ -95,7 +103,8 @@ BEGIN
             r_segment.created_at, r_segment.id_base, r_segment.base_offset, r_segment.message_ids, v_offset, v_end, v_payloads,
             r_segment.transaction_ids[v_low : v_high], r_segment.keys[v_low : v_high], r_segment.trace_ids[v_low : v_high],
             r_segment.producer_subs[v_low : v_high], r_segment.offsets, r_segment.headers[v_low : v_high], NULL /* handling */,
-            date_part('epoch', v_next_due - v_now), CASE WHEN r_pop.retry_limit <= 0 THEN v_last END, NULL /* journaled */
+            date_part('epoch', v_next_due - v_now) /* due_in_seconds */,
+            CASE WHEN r_pop.retry_limit <= 0 THEN v_last END /* last_attempt_to */, NULL /* journaled */
         )::queen.slice_row, v_slices);
         EXIT WHEN v_offset = v_first;
         v_end := v_offset - 1;

@@ -25,6 +25,7 @@ DECLARE
     v_was_long boolean;
     v_is_open boolean := queen._is_open_lease(p_lease_id);
 BEGIN
+    -- One statement finds the queue, the group's recent activity, and whether the queue is a task's.
     SELECT p.queue_id, EXISTS (
         SELECT FROM queen.group_activity a
         WHERE a.queue_id = p.queue_id AND a.consumer_group = p_group
@@ -48,6 +49,7 @@ BEGIN
           AND m.lease_id = p_lease_id COLLATE "C" AND m.due_at > clock_timestamp() AND queen._is_single_lease(m.lease_id)
         FOR UPDATE SKIP LOCKED;
     ELSE
+        -- No part of the batch may have been completed. It must end at p_offset, or if the ack names an id, at its first message.
         SELECT c.ctid, c.batch_end, c.batch_end - c.committed, c.worker_name INTO v_tid, v_last_offset, v_offset_count, v_worker
         FROM queen.log_consumers c
         WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group AND c.worker_id = p_lease_id COLLATE "C"
@@ -55,9 +57,11 @@ BEGIN
           AND c.batch_end = coalesce(p_offset, CASE WHEN p_transaction_id IS NULL THEN c.batch_end END, c.attempt_offset)
         FOR UPDATE SKIP LOCKED;
     END IF;
-    IF NOT FOUND OR p_offset IS NULL AND v_records_completions AND queen._may_be_worker(v_worker) THEN
+    -- Workers complete by offset. Any other ack of a worker's job may be followed by its output.
+    IF NOT FOUND OR (p_offset IS NULL AND v_records_completions AND queen._may_be_worker(v_worker)) THEN
         RETURN NULL;
     ELSIF p_transaction_id IS NOT NULL THEN
+        -- Compare the id with the message's hash in the sidecar. A segment has at most 1,000 messages.
         SELECT t.hashes[v_last_offset - t.base_offset + 1] INTO v_hash FROM queen.log_txns t
         WHERE t.partition_id = p_partition_id AND t.base_offset BETWEEN v_last_offset - 999 AND v_last_offset
         ORDER BY t.base_offset DESC LIMIT 1;

@@ -49,7 +49,7 @@ BEGIN
             CROSS JOIN LATERAL (
                 SELECT x.ctid FROM queen.log_open_messages x
                 WHERE x.partition_id = given.id AND x.consumer_group = given.consumer_group AND x."offset" = given.at
-                  AND array_position(v_partition_ids, given.id) > 0
+                  AND array_position(v_partition_ids, given.id) > 0 -- the tenant owns the partition
                   AND x.lease_id = given.lease_id COLLATE "C" AND x.due_at > v_now AND queen._is_single_lease(x.lease_id)
                 FOR UPDATE SKIP LOCKED
             ) locked
@@ -60,7 +60,8 @@ BEGIN
             m.partition_id AS id, m.consumer_group, m."offset", m.leased_at, m.attempts, m.last_error, m.worker_name
     LOOP
         v_completions := array_append(v_completions, r_done.result);
-        -- The attempts and the error of a run are those of its first message. The others had one attempt and no error.
+        -- Extend the current run if this message follows it, or else save the run and begin another. The attempts and the error of a
+        -- run are those of its first message, so the others must have had one attempt and no error.
         IF r_done."offset" = r_run.last_offset + 1 AND r_done.id = r_run.partition_id AND r_done.consumer_group = v_group
            AND r_done.leased_at = r_run.started_at AND r_done.worker_name IS NOT DISTINCT FROM r_run.worker_name
            AND r_done.attempts = 1 AND r_done.last_error IS NULL THEN
@@ -69,8 +70,8 @@ BEGIN
         ELSIF v_records THEN
             v_outcomes := array_append(v_outcomes, r_run);
         END IF;
-        r_run := ROW(r_done.id, r_done.consumer_group, r_done."offset", r_done."offset", 'completed', NULL /* replaced_by */,
-            r_done.attempts, r_done.last_error, r_done.worker_name, r_done.leased_at)::queen._job_outcome;
+        r_run := ROW(r_done.id, r_done.consumer_group, r_done."offset" /* first_offset */, r_done."offset" /* last_offset */, 'completed',
+            NULL /* replaced_by */, r_done.attempts, r_done.last_error, r_done.worker_name, r_done.leased_at)::queen._job_outcome;
         IF queen._is_long_lease(r_done.leased_at, clock_timestamp()) THEN
             v_long_ids := array_append(v_long_ids, r_done.id);
             v_long_groups := array_append(v_long_groups, r_done.consumer_group);

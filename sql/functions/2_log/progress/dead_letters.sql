@@ -1,5 +1,8 @@
 -- Copies one message to the dead letters. It may read below the log start. If the message has been deleted, the payload
 -- is NULL and the error says so. The caller holds the cursor.
+--
+-- p_transaction_id is used only for a deleted message, whose message id is the nil UUID. p_has_outcome tells whether the failure is
+-- also recorded in log_outcomes.
 CREATE OR REPLACE FUNCTION queen._file_dead_letter(
     p_partition_id uuid,
     p_group text,
@@ -22,6 +25,7 @@ BEGIN
     WHERE s.partition_id = p_partition_id AND s.base_offset <= p_offset
     ORDER BY s.base_offset DESC
     LIMIT 1;
+    -- Find the message's position in the segment's arrays. A segment has offsets only if it has lost some of its messages.
     v_frame := CASE WHEN r_segment.end_offset >= p_offset THEN
         CASE WHEN r_segment.offsets IS NULL THEN p_offset - r_segment.base_offset + 1
             ELSE array_position(r_segment.offsets, p_offset) END END;
@@ -35,6 +39,7 @@ BEGIN
         p_partition_id, p_group, p_offset,
         CASE WHEN v_payload IS NULL THEN '00000000-0000-0000-0000-000000000000'
              ELSE queen._message_id(r_segment.id_base, r_segment.message_ids, p_offset - r_segment.base_offset) END,
+        -- A message without a stored transaction id has its generated id as one.
         coalesce(r_segment.transaction_ids[v_frame],
                  CASE WHEN v_payload IS NOT NULL THEN queen._frame_id(r_segment.id_base,
                      p_offset - r_segment.base_offset)::text END,
@@ -48,6 +53,8 @@ END $$;
 
 /*
  * Deletes dead letters that have been stored as new messages, and makes their jobs follow those messages.
+ *
+ * p_ids are the dead letters, and the other two arrays tell where each has been stored.
  *
  * Locks:     the caller holds the dead letters. Their outcomes, SKIP LOCKED, because a holder is about to delete them.
  */

@@ -10,6 +10,8 @@ $$;
 
 -- Returns those offsets with a deferred cancellation that are canceling. A failure that did not know of the cancellation may have
 -- finished the message meanwhile, but only a completion ends the job before its hook.
+--
+-- These are the unfinished ones, and those finished ones that _endings reports as canceled.
 CREATE OR REPLACE FUNCTION queen._deferred_offsets(
     r_partition queen.log_partitions,
     r_cursor queen.log_consumers,
@@ -29,7 +31,7 @@ LANGUAGE sql VOLATILE AS $$
     SELECT clock_timestamp() + interval '1 hour'
 $$;
 
--- Reports whether the definition in force of a queue's task has the hook on_cancel.
+-- Reports whether the definition in force of a queue's task has the hook on_cancel, and does not conflate.
 CREATE OR REPLACE FUNCTION queen._awaits_cancel_hook(p_queue_id uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
@@ -53,6 +55,7 @@ DECLARE
 BEGIN
     RETURN p_offsets * (
         SELECT coalesce(range_agg(delivered.offsets), '{}') FROM (
+            -- Open messages that have had a lease.
             SELECT queen._just(m."offset") FROM queen.log_open_messages m
             WHERE m.partition_id = p_partition_id AND m.consumer_group = p_group AND m."offset" BETWEEN v_from AND v_to
               AND m.leased_at IS NOT NULL
@@ -67,10 +70,12 @@ BEGIN
             SELECT int8range(c.committed, c.isolated_to, '(]') FROM queen.log_consumers c
             WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group AND c.isolated_to > c.committed
             UNION ALL
+            -- Redriven messages, except those whose dead letter was a timer's, which has the offset -1.
             SELECT queen._just(x."offset") FROM queen.log_redrives x
             WHERE x.partition_id = p_partition_id AND x."offset" BETWEEN v_from AND v_to AND x.origin_offset >= 0
               AND x.consumer_group = p_group
             UNION ALL
+            -- Jobs whose function has written to their journal.
             SELECT queen._just(e."offset") FROM queen.job_journal e
             WHERE e.partition_id = p_partition_id AND e."offset" BETWEEN v_from AND v_to AND NOT queen._is_sent(e.kind)
         ) delivered (offsets));

@@ -1,5 +1,10 @@
 -- The rows of job_emitted, which deliveries and the functions of 3_jobs/emitted change. Whoever writes those of a job holds the
 -- row of its lease or its dead letter.
+--
+-- A row is a batch of values, a truncation, or a retraction, which tells readers to discard the values of a step from retracts_from on.
+-- The step '' stands for the code outside of steps. position numbers a job's items from 1, and is that of the row's last one.
+-- total_bytes is a running sum, to which a retraction adds a negative size. p_journal_id and p_journal_offset are the partition and
+-- offset of the job's first message.
 
 -- Returns the latest row of a step, or no row. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._last_emitted(p_journal_id uuid, p_journal_offset bigint, p_step text) RETURNS SETOF queen.job_emitted
@@ -63,7 +68,7 @@ BEGIN
     r_retraction.item_count := 1;
     r_retraction.lease_id := p_lease_id;
     r_retraction.run := p_run;
-    r_retraction.batch := -1;
+    r_retraction.batch := -1; -- before any batch of the run
     PERFORM queen._append_emitted(r_retraction); -- first, because the last row may be among those that it replaces
     DELETE FROM queen.job_emitted e WHERE e.ctid = ANY (v_replaced);
 END $$;
@@ -89,6 +94,8 @@ END $$;
 
 /*
  * The part of _forget_references for emitted values. Returns the number of rows.
+ *
+ * It deletes up to p_max rows of the offsets from p_from to below p_below in each partition of p_ids. NULL is no bound.
  *
  * Locks:     the rows, SKIP LOCKED.
  */

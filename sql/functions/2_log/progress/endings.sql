@@ -1,5 +1,8 @@
 -- The part of _states for offsets that the group has finished, or that are deleted. p_canceled are those that have a
 -- cancellation.
+--
+-- Returns a row for each state that occurs; state.sql defines them. A rule is a description, a state and the offsets to which it
+-- applies.
 CREATE OR REPLACE FUNCTION queen._endings(
     r_partition queen.log_partitions,
     r_cursor queen.log_consumers,
@@ -12,10 +15,12 @@ DECLARE
     v_from bigint := lower(p_offsets);
     v_to bigint := upper(p_offsets) - 1;
     v_deleted int8multirange := queen._offsets(v_from, r_partition.log_start - 1) + queen._gaps(r_partition, v_from, upper(p_offsets) - 1);
-    v_older int8multirange;
+    v_older int8multirange; -- the offsets from before the group's start
     v_rules queen._state_rule[];
     r_rule queen._state_rule;
 BEGIN
+    -- Collect the recorded offsets by kind. replaced are those that a conflated delivery has replaced, and shares_letter the runs whose
+    -- delivered message has a dead letter. letters have a dead letter of their own, and unrecorded have one without an outcome.
     SELECT * INTO r_recorded
     FROM (
         SELECT coalesce(range_agg(o.run) FILTER (WHERE o.state = 'canceled'), '{}') AS canceled,
@@ -29,6 +34,7 @@ BEGIN
             SELECT x.state, x.replaced_by, int8range(coalesce(x.first_offset, x."offset"), x."offset", '[]') AS run
             FROM queen.log_outcomes x
             WHERE x.partition_id = r_partition.id AND x.consumer_group = r_cursor.consumer_group AND x.state <> 'completed'
+              -- An outcome is stored under the last offset of its run, so the one that includes v_to can lie beyond it.
               AND x."offset" BETWEEN v_from AND coalesce((
                 SELECT y."offset" FROM queen.log_outcomes y
                 WHERE y.partition_id = r_partition.id AND y.consumer_group = r_cursor.consumer_group AND y."offset" >= v_to
@@ -40,7 +46,9 @@ BEGIN
         FROM queen.log_dlq d
         WHERE d.partition_id = r_partition.id AND d."offset" BETWEEN v_from AND v_to AND d.consumer_group = r_cursor.consumer_group
     ) letters;
+    -- sought_past has the offsets that seeks of release 5 or earlier have skipped.
     v_older := queen._offsets(v_from, r_cursor.first_received - 1) - coalesce(r_cursor.sought_past, '{}');
+    -- A cancellation also counts for a message that was skipped or is older than the group, and if it preceded the ending.
     r_recorded.canceled := r_recorded.canceled + p_canceled * (r_recorded.skipped + v_older);
     IF NOT isempty(p_canceled * p_offsets - r_recorded.canceled) THEN
         r_recorded.canceled := r_recorded.canceled

@@ -31,6 +31,7 @@ DECLARE
         WHEN v_offset = r_cursor.expired_offset THEN r_cursor.expired_count + 1
         WHEN v_offset <= r_cursor.isolated_to THEN 2 -- it first expired as part of a batch
         ELSE 1 END;
+    -- Its earlier failures. The cursor's count does not apply if it belongs to a message that is finished.
     v_failures integer := CASE WHEN r_cursor.failed_offset <= r_cursor.committed THEN 0
         ELSE r_cursor.batch_retry_count END;
     v_was_stopping boolean := r_cursor.stopping_lease_id = r_cursor.worker_id COLLATE "C" AND r_cursor.lease_timed_out IS NOT TRUE;
@@ -44,11 +45,11 @@ BEGIN
     r_after.last_error_offset := v_offset;
 
     -- Decide whether the expiry counts, and whether it ends the message.
-    IF r_queue.max_deliveries = 0 THEN
+    IF r_queue.max_deliveries = 0 THEN -- crashes have no limit
         RETURN r_after;
     ELSIF v_was_stopping THEN
         r_after.last_error := 'the lease expired, because its worker was killed during a stop';
-    ELSIF r_cursor.lease_ahead AND v_expiries > 1 OR v_waited_to_run_alone THEN -- it does not count
+    ELSIF (r_cursor.lease_ahead AND v_expiries > 1) OR v_waited_to_run_alone THEN -- it does not count
         v_offset := r_cursor.expired_offset;
         v_expiries := r_cursor.expired_count;
     ELSIF p_single AND NOT r_cursor.lease_ahead THEN
@@ -86,6 +87,7 @@ BEGIN
     r_after.isolated_to := greatest(r_cursor.isolated_to, r_cursor.batch_end);
     r_after.expired_offset := v_offset;
     r_after.expired_count := v_expiries;
+    -- If one more expiry would reach the limit, the next delivery must run alone.
     r_after.handling := CASE WHEN v_expiries + 1 >= r_queue.max_deliveries THEN 'alone' END;
     r_after.handling_to := v_offset;
     RETURN r_after;
@@ -104,6 +106,8 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._is_single(r_cursor queen.log_consumers) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
+    -- The batch has one message, and the lease had no other partition. An isolated message is always alone in its lease. For any other,
+    -- a missing row in log_lease_members proves that only while the row cannot have been deleted.
     RETURN (r_cursor.lease_conflated OR r_cursor.attempt_offset = r_cursor.batch_end)
         AND (r_cursor.batch_end <= r_cursor.isolated_to
             OR r_cursor.lease_expires_at > clock_timestamp() - interval '59 minutes')

@@ -1,6 +1,6 @@
 -- The expiry of a job is a row in log_cancellations that is stored with its message. Pops already look for the rows of
--- that table, so a queue without either kind pays nothing. The job is canceled from the time in the row on, unless
--- it has started; _ignores_expiry tells in which groups. Nothing happens at that time; a later pop passes the message as it does a canceled one.
+-- that table, so a queue without either kind pays nothing. The job is canceled from the time in the row on, unless it has started;
+-- _ignores_expiry tells in which groups. Nothing happens at that time; a later pop passes the message as it does a canceled one.
 -- late_attempts.sql keeps a job that has started from starting again after that time.
 --
 -- A pop that begins just before that time may commit after it. It therefore updates the row before it reads the clock,
@@ -17,6 +17,7 @@ $$;
 CREATE OR REPLACE FUNCTION queen._ignores_expiry(p_partition_id uuid, p_group text) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
+    -- The first comparison is NULL unless the queue is a task's. A feed is a group that copies the queue to another one.
     RETURN coalesce(p_group <> (SELECT queen._task_group(p.queue_id) FROM queen.log_partitions p WHERE p.id = p_partition_id),
         p_group = queen._feed_group_of(p_partition_id), false);
 END $$;
@@ -29,8 +30,8 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
         THEN int8range(p_attempt_offset, greatest(p_attempt_offset, p_attempt_end), '[]') ELSE 'empty' END
 $$;
 
--- Stores the expiries of the items that a push has stored. p_counts is as in the push, and p_times has an element for
--- each item.
+-- Stores the expiries of the items that a push has stored. p_rows is the result of the push, p_counts the number of
+-- items in each of its groups, and p_times has an element for each item. A duplicate has another status than queued.
 CREATE OR REPLACE FUNCTION queen._record_expiries(p_rows queen.push_row[], p_counts integer[], p_times timestamptz[]) RETURNS void
 LANGUAGE plpgsql VOLATILE STRICT AS $$
 BEGIN
@@ -102,6 +103,8 @@ END $$;
 /*
  * Announces that a pop is about to deliver a range of offsets, and returns the first that has expired, or NULL.
  *
+ * p_started has the offsets that have started, and therefore do not count as expired here.
+ *
  * Locks:     the expiries in the range, SKIP LOCKED.
  */
 CREATE OR REPLACE FUNCTION queen._first_expired(p_partition_id uuid, p_group text, p_from bigint, p_to bigint, p_started int8range)
@@ -112,6 +115,7 @@ BEGIN
     IF p_from IS NULL OR queen._ignores_expiry(p_partition_id, p_group) THEN
         RETURN NULL;
     END IF;
+    -- This update changes no value. It sets xmax, from which readers see that a delivery may be in progress; see _is_newest.
     UPDATE queen.log_cancellations k SET expires_at = k.expires_at
     WHERE k.ctid = ANY (ARRAY(
         SELECT x.ctid FROM queen.log_cancellations x
@@ -145,6 +149,7 @@ BEGIN
         SELECT coalesce(range_agg(queen._just(x."offset")), '{}') FROM queen.log_cancellations x
         WHERE x.partition_id = r_cursor.partition_id AND x."offset" >= lower(p_unfinished) AND x."offset" < upper(p_unfinished)
           AND x.expires_at <= p_now AND x."offset" <@ p_unfinished AND queen._is_newest(x.xmin, x.xmax)
+          -- The job must not have started. Above the cursor, the cursor tells that, and otherwise the job's open row does.
           AND CASE WHEN x."offset" > r_cursor.committed
               THEN NOT x."offset" <@ queen._started(r_cursor.attempt_offset, r_cursor.attempt_end, r_cursor.attempt_count)
             ELSE (

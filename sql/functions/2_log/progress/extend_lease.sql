@@ -6,6 +6,10 @@
  * has skipped one because of a lock, and whether the message must run alone to its end. p_unstarted is the number of messages at the
  * end of an ordered batch that the consumer will not start; they return their tokens.
  *
+ * r_request has the length of the extension, and what the consumer reports: that nothing else runs in its process (alone) or that this
+ * no longer holds (shared), that the handler has outlived its timeout (timed_out; NULL if it has none), that the consumer is stopping,
+ * and that it will call again if it loses the lease (alive). _expire_lease uses these to decide whether a message has caused a crash.
+ *
  * Locks:     cursors in (partition, group) order, or only the open messages; FOR UPDATE, or with skip_locked SKIP LOCKED. A
  *            request with alive that comes too late waits for them even then.
  */
@@ -36,6 +40,7 @@ BEGIN
         CROSS JOIN LATERAL queen._owner(c.partition_id) o
         WHERE c.partition_id = ANY (v_partition_ids) AND queen._matches_group(c.consumer_group, r_request.consumer_group)
           AND o.tenant_id = r_request.tenant_id
+          -- An open lease is not stored on the cursor, so any cursor with open messages may have it.
           AND CASE WHEN v_is_open THEN c.next_due IS NOT NULL ELSE c.worker_id = p_lease_id END
         ORDER BY 1, 2
     LOOP
@@ -57,6 +62,7 @@ BEGIN
     IF r_request.alive AND NOT locked THEN
         PERFORM queen._note_consumer_alive(r_request.tenant_id, p_lease_id, r_request.consumer_group, p_renewed => renewed > 0);
     END IF;
+    -- A lease with several partitions or runs has a row that lists them, which must last as long.
     IF renewed > 0 AND (cardinality(v_partition_ids) > 1 OR v_is_open) THEN
         v_until := expires_at;
         UPDATE queen.log_lease_members m SET expires_at = greatest(m.expires_at, v_until) WHERE m.lease_id = p_lease_id;
@@ -97,7 +103,7 @@ BEGIN
     UPDATE queen.log_consumers c
     SET lease_expires_at = greatest(c.lease_expires_at, clock_timestamp() + make_interval(secs => greatest(r_request.seconds, 1))),
         lease_ahead = false,
-        lease_shared = r_request.shared IS TRUE OR c.lease_shared AND r_request.alone IS NOT TRUE,
+        lease_shared = r_request.shared IS TRUE OR (c.lease_shared AND r_request.alone IS NOT TRUE),
         lease_timed_out = r_request.timed_out,
         stopping_lease_id = CASE WHEN r_request.stopping THEN p_lease_id ELSE c.stopping_lease_id END,
         -- Acks clear stalled_since but do not record their time, so the first extension after one starts it again.
@@ -136,7 +142,7 @@ CREATE OR REPLACE FUNCTION queen._extend_open_messages(
 )
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r_lease queen._ack_request;
+    r_lease queen._ack_request; -- the form in which _lock_open_messages takes a lease
     v_offsets bigint[] := ARRAY(SELECT m."offset" FROM queen._leased_messages(p_lease_id, p_partition_id, p_group) m);
 BEGIN
     locked := false;
@@ -155,7 +161,7 @@ BEGIN
         UPDATE queen.log_open_messages m
         SET due_at = greatest(m.due_at, clock_timestamp() + make_interval(secs => greatest(r_request.seconds, 1))),
             lease_ahead = false,
-            lease_shared = r_request.shared IS TRUE OR m.lease_shared AND r_request.alone IS NOT TRUE,
+            lease_shared = r_request.shared IS TRUE OR (m.lease_shared AND r_request.alone IS NOT TRUE),
             lease_timed_out = r_request.timed_out,
             stopping_lease_id = CASE WHEN r_request.stopping THEN p_lease_id ELSE m.stopping_lease_id END,
             stalled_since = CASE WHEN r_request.timed_out IS NOT FALSE THEN coalesce(m.stalled_since, m.leased_at) END

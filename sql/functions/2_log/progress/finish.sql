@@ -1,4 +1,8 @@
 -- Whatever finishes messages records their outcome here. The caller holds the cursor, or the row of an open message.
+--
+-- A _job_outcome has partition_id, consumer_group, first_offset, last_offset, state, replaced_by, attempts, last_error, worker_name and
+-- started_at. replaced_by is the message that a conflating group has received in place of the others. The table ended_attempts
+-- collects outcomes until _fold_attempts adds them to the statistics of their tasks.
 
 -- Stores outcomes. One replaces another that ends at the same offset, so a cursor that was moved by hand blocks no ack.
 -- All have the same state. They are also left for _fold_attempts to count.
@@ -46,7 +50,7 @@ LANGUAGE sql IMMUTABLE AS $$
     SELECT ROW(r_message.partition_id, r_message.consumer_group, r_message."offset", r_message."offset", p_state,
         NULL /* replaced_by */, r_message.attempts, coalesce(queen._clip_error(p_error, 1000), r_message.last_error),
         CASE WHEN r_message.attempts > 0 THEN r_message.worker_name END,
-        CASE WHEN r_message.attempts > 0 THEN r_message.leased_at END)::queen._job_outcome
+        CASE WHEN r_message.attempts > 0 THEN r_message.leased_at END /* started_at */)::queen._job_outcome
 $$;
 
 -- Returns the outcome of a run of messages after a cursor. With p_conflated, the last has replaced the others.
@@ -62,11 +66,11 @@ DECLARE
     v_attempts integer := queen._deliveries(r_cursor, p_first);
 BEGIN
     RETURN ROW(r_cursor.partition_id, r_cursor.consumer_group, p_first, p_last, p_state,
-        CASE WHEN p_conflated AND p_first < p_last THEN p_last END, v_attempts,
+        CASE WHEN p_conflated AND p_first < p_last THEN p_last END /* replaced_by */, v_attempts,
         CASE WHEN r_cursor.last_error_offset BETWEEN p_first AND CASE WHEN p_conflated THEN p_last ELSE p_first END
             THEN r_cursor.last_error END,
         CASE WHEN v_attempts > 0 THEN r_cursor.worker_name END,
-        CASE WHEN v_attempts > 0 THEN r_cursor.lease_acquired_at END)::queen._job_outcome;
+        CASE WHEN v_attempts > 0 THEN r_cursor.lease_acquired_at END /* started_at */)::queen._job_outcome;
 END $$;
 
 -- Returns the outcome of the leased messages up to an offset that an ack completes, or NULL if there are none.
@@ -77,6 +81,7 @@ LANGUAGE sql IMMUTABLE AS $$
             r_cursor.lease_conflated AND p_last = r_cursor.batch_end) END
 $$;
 
+-- Reports whether a queue records an outcome for each completion, as that of a task does.
 CREATE OR REPLACE FUNCTION queen._records_completions(p_queue_id uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
@@ -96,8 +101,9 @@ BEGIN
     END IF;
     v_queue_id := (SELECT o.queue_id FROM queen._owner(r_outcome.partition_id) o);
     r_outcome.started_at := CASE WHEN r_cursor.worker_id IS NOT NULL THEN r_outcome.started_at END;
+    -- An outcome is needed for replaced messages, on a task, and for an ack without a lease that may pass canceled messages.
     IF r_outcome.replaced_by IS NOT NULL OR queen._records_completions(v_queue_id)
-       OR r_cursor.worker_id IS NULL AND queen._may_be_canceled(v_queue_id, r_outcome.partition_id, r_cursor.committed) THEN
+       OR (r_cursor.worker_id IS NULL AND queen._may_be_canceled(v_queue_id, r_outcome.partition_id, r_cursor.committed)) THEN
         PERFORM queen._record_outcomes(ARRAY[r_outcome]);
     END IF;
 END $$;
@@ -136,8 +142,9 @@ LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     PERFORM queen._record_outcomes(array_agg(ROW(run.partition_id, r_pop.consumer_group, run.first_offset, run.last_offset, 'completed',
         CASE WHEN r_pop.conflates AND run.first_offset < run.last_offset THEN run.last_offset END /* replaced_by */,
-        run.attempts + 1, run.last_error, nullif(r_pop.workers[1], ''), statement_timestamp())::queen._job_outcome))
+        run.attempts + 1, run.last_error, nullif(r_pop.workers[1], ''), statement_timestamp() /* started_at */)::queen._job_outcome))
     FROM (
+        -- The earlier attempts and the last error count only if they belong to the delivered message or one that it replaces.
         SELECT (delivered.batch).partition_id, covered.first_offset, delivered.last_offset,
             CASE WHEN (delivered.batch).attempt_offset BETWEEN covered.first_offset AND (delivered.batch).first_offset
                 THEN (delivered.batch).attempt_count ELSE 0 END AS attempts,

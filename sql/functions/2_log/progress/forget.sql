@@ -25,6 +25,7 @@ BEGIN
     FROM deleted d WHERE d.first_offset <= d.position
     ON CONFLICT DO NOTHING;
     PERFORM queen._delete_outputs(p_ids, ARRAY(SELECT unnest(p_positions) + 1), p_below => NULL, p_group => p_group, p_max => NULL)
+    -- The search is skipped if the tenant has no outputs at all.
     WHERE (SELECT true FROM queen.kv k WHERE k.tenant_id = v_tenant AND k.namespace = 'regent.jobs' ORDER BY k.key LIMIT 1);
 END $$;
 
@@ -101,6 +102,7 @@ BEGIN
     SELECT (SELECT count(*) FROM timers) + count(*) AS deleted, array_agg(d.origin_partition_id) AS ids,
         array_agg(d.origin_offset) AS offsets
     INTO r_forgotten FROM redrives d;
+    -- A deleted redrive may have been the last reason to keep the records of the message that it came from.
     PERFORM queen._forget_references_to(r_forgotten.ids, r_forgotten.offsets) WHERE r_forgotten.ids IS NOT NULL;
     RETURN r_forgotten.deleted + queen._forget_journals(p_ids, p_from, p_below, p_max)
         + queen._forget_emitted(p_ids, p_from, p_below, p_max);

@@ -3,6 +3,8 @@
  * the last ones popped from their partitions. With p_error, the first message counts as delivered once more, which
  * makes its partition show as stuck at the fifth attempt, and is tried again after a delay that doubles up to 30 s.
  *
+ * A feed copies one queue to another, r_target, and reads the source as a consumer group.
+ *
  * Locks:     the caller holds the cursors.
  */
 CREATE OR REPLACE FUNCTION queen._give_back(
@@ -19,6 +21,7 @@ BEGIN
         r_cursor := queen._lock_cursor(r_popped.partition_id, queen._feed_group(r_target.name));
         r_cursor.committed := r_popped.at - 1;
         r_cursor.total_consumed := r_cursor.total_consumed - r_popped.messages;
+        -- The delay starts at 0.1 s. Nine doublings exceed the 30 s.
         r_cursor.retry_at := clock_timestamp() + CASE WHEN p_error IS NOT NULL AND r_cursor.attempt_offset = r_popped.at
             THEN least(0.1 * 2 ^ least(r_cursor.attempt_count, 9), 30) ELSE 0.1 END * interval '1 second';
         IF p_error IS NOT NULL THEN

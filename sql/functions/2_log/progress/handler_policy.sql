@@ -27,6 +27,10 @@ $$;
 
 -- Returns a queue with the retry options that apply to one of its groups. p_has_delay means that an ack has the handler's own
 -- back-off, which replaces the default one.
+--
+-- A handler of events is a consumer in a client library that reads a log instead of running a task. An option counts as set if it is in
+-- set_options or differs from the queue's default: 3 retries, and a longest delay of 60,000 ms. For the others, the handler gets 12
+-- retries, a back-off from 5 seconds to an hour, and 3 deliveries.
 CREATE OR REPLACE FUNCTION queen._group_policy(r_queue queen.queues, p_group text, p_has_delay boolean DEFAULT false)
 RETURNS queen.queues
 LANGUAGE plpgsql STABLE AS $$

@@ -17,6 +17,7 @@ DECLARE
 BEGIN
     IF NOT queen._has_hook(r_queue, '.on_failure') THEN
         RETURN;
+    -- The dead letter of a timer has the group __timer__ and the offset -1.
     ELSIF r_letter.consumer_group NOT IN ('__timer__', (
         SELECT queen._definition_group(d.definition) FROM queen.queue_definitions d
         WHERE d.tenant_id = r_queue.tenant_id AND d.queue = r_queue.name)) THEN
@@ -32,6 +33,8 @@ END $$;
 /*
  * Enqueues a job for a hook with a copy of another job's payload and headers, and returns its reference. It starts as a timer
  * that is due, because the caller may hold a cursor, and then may not wait for a partition any more.
+ *
+ * p_key becomes the key of the timer, and p_reference is the reference of the other job.
  *
  * Locks:     none but the new row.
  */

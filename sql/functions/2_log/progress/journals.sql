@@ -9,6 +9,7 @@ $$;
 -- Reports whether a redrive continues a job. That of another group which reads a task only copies its message. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._continues_job(p_origin_partition_id uuid, p_group text) RETURNS boolean
 LANGUAGE sql STABLE AS $$
+    -- The first two groups run the jobs of tasks, and the dead letters of timers have the third.
     SELECT CASE WHEN p_group IN ('__QUEUE_MODE__', 'tasks', '__timer__') THEN true ELSE NOT queen._is_of_task(p_origin_partition_id) END
 $$;
 
@@ -30,7 +31,7 @@ BEGIN
         SELECT x.origin_partition_id, x.origin_offset INTO r_earlier FROM queen.log_redrives x
         WHERE x.partition_id = r_key.partition_id AND x."offset" = r_key."offset"
           AND queen._continues_job(x.origin_partition_id, x.consumer_group);
-        EXIT WHEN (r_earlier."offset" >= 0) IS NOT TRUE;
+        EXIT WHEN (r_earlier."offset" >= 0) IS NOT TRUE; -- it is no redrive, or that of a timer's dead letter, which has the offset -1
         r_key := r_earlier;
     END LOOP;
     RETURN r_key;

@@ -15,17 +15,22 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._has_failed(r_cursor queen.log_consumers) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    IF r_cursor.batch_retry_count > 0 AND r_cursor.failed_offset > r_cursor.committed
-       OR r_cursor.last_error_offset > r_cursor.committed AND NOT starts_with(r_cursor.last_error, 'the lease expired') THEN
+    -- An unfinished message has a counted failure, or an error that its consumer has reported.
+    IF (r_cursor.batch_retry_count > 0 AND r_cursor.failed_offset > r_cursor.committed)
+       OR (r_cursor.last_error_offset > r_cursor.committed AND NOT starts_with(r_cursor.last_error, 'the lease expired')) THEN
         RETURN true;
     ELSIF r_cursor.worker_id IS NULL THEN
         RETURN false;
     END IF;
-    RETURN r_cursor.lease_timed_out IS TRUE OR NOT r_cursor.lease_ahead AND r_cursor.lease_shared IS NOT TRUE
+    RETURN r_cursor.lease_timed_out IS TRUE OR (
+        -- The consumer had started the job, and was running nothing else.
+        NOT r_cursor.lease_ahead AND r_cursor.lease_shared IS NOT TRUE
+        -- It was not stopping, and had not promised to report the loss of the lease.
         AND (r_cursor.worker_id COLLATE "C" IN (r_cursor.stopping_lease_id, r_cursor.awaited_lease_id)) IS NOT TRUE
+        -- The lease had only this job.
         AND CASE WHEN queen._is_open_lease(r_cursor.worker_id) THEN queen._lease_length(r_cursor.worker_id) = 1
             ELSE (r_cursor.lease_conflated OR r_cursor.attempt_offset = r_cursor.batch_end)
-                AND NOT EXISTS (SELECT FROM queen.log_lease_members m WHERE m.lease_id = r_cursor.worker_id) END;
+                AND NOT EXISTS (SELECT FROM queen.log_lease_members m WHERE m.lease_id = r_cursor.worker_id) END);
 END $$;
 
 /*
@@ -37,6 +42,7 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._end_late_job(r_cursor queen.log_consumers, p_queue_id uuid) RETURNS queen.log_consumers
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
+    -- The job is the first of the last batch, or the last that a conflated delivery has covered.
     v_offset bigint := CASE WHEN r_cursor.lease_conflated THEN greatest(r_cursor.attempt_offset, r_cursor.attempt_end)
         ELSE r_cursor.attempt_offset END;
     v_has_failed boolean;
@@ -80,6 +86,7 @@ CREATE OR REPLACE FUNCTION queen._end_late_batch(r_cursor queen.log_consumers, p
 RETURNS queen.log_consumers
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
+    -- A job that retention has deleted is left alone.
     r_after queen.log_consumers := CASE WHEN greatest(r_cursor.attempt_offset,
         CASE WHEN r_cursor.lease_conflated THEN r_cursor.attempt_end END) >= p_log_start
         THEN queen._end_late_job(r_cursor, p_queue_id) ELSE r_cursor END;

@@ -1,7 +1,7 @@
 /*
  * The last step of _deliver for ordered batches: records the leases on the cursors, or with autoAck moves the cursors past
  * the messages. p_last_slices has the position in p_slices of each batch's last slice, or NULL if it was not delivered. The
- * batches that have a kind are left to _open_messages.
+ * unordered batches, which have a kind, are left to _open_messages.
  *
  * Locks:     the caller holds the cursors.
  */

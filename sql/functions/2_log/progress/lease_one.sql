@@ -2,6 +2,8 @@
  * The short path of _deliver for the next message of an ordered partition, in a plain request. Returns NULL, having
  * written nothing, unless the cursor is clean and the message lies in an intact segment for all groups.
  *
+ * A plain request has no conflation, controls, priorities or delay, and a clean cursor has no lease, back-off or open message.
+ *
  * Locks:     the caller must have locked the cursor in an earlier statement.
  * Isolation: READ COMMITTED.
  */
@@ -15,9 +17,9 @@ DECLARE
     v_lease text := coalesce(r_pop.lease_id, queen._draw_lease_id(r_batch.partition_id, v_now));
 BEGIN
     SELECT r_batch.partition_id, r_batch.partition, r_batch.head_offset, NULL::bigint AS skipped, v_lease,
-           v_now + make_interval(secs => r_pop.lease_seconds), 1 AS delivery_attempt, s.created_at, s.id_base,
+           v_now + make_interval(secs => r_pop.lease_seconds) AS lease_expires_at, 1 AS delivery_attempt, s.created_at, s.id_base,
            s.base_offset, s.message_ids, v_offset AS first_offset, v_offset AS last_offset,
-           CASE WHEN s.offsets IS NULL AND s.only_group IS NULL AND s.end_offset >= v_offset THEN s.payloads END,
+           CASE WHEN s.offsets IS NULL AND s.only_group IS NULL AND s.end_offset >= v_offset THEN s.payloads END AS payloads,
            s.transaction_ids, s.keys, s.trace_ids::text[], s.producer_subs, s.offsets, s.headers, NULL AS handling,
            NULL::double precision AS due_in_seconds, CASE WHEN r_pop.retry_limit <= 0 THEN v_offset END AS last_attempt_to,
            NULL::bigint[] AS journaled

@@ -26,6 +26,7 @@ BEGIN
         r_cursor.skipped := queen._unreported(r_cursor, v_log_start);
         r_cursor.committed := greatest(r_cursor.committed, v_log_start - 1);
     END IF;
+    -- The next message becomes open only if it has something to keep: a back-off, an attempt or an error.
     SELECT m.at INTO v_offset
     FROM queen._message_offsets(p_partition_id, p_group, r_cursor.committed + 1, 1) m
     WHERE v_log_start <= r_cursor.committed + 1

@@ -19,6 +19,8 @@ BEGIN
     INSERT INTO queen.log_consumers (partition_id, consumer_group, committed, first_received, skipped, created_at)
     SELECT given.id, p_group, first_message.at - 1, first_message.at, p_skipped, coalesce(p_created_at, clock_timestamp())
     FROM (SELECT unnest(p_ids) AS id, unnest(p_positions) AS committed) given CROSS JOIN LATERAL (
+        -- A position is the offset before the first message to receive, and -1 is the partition's start. That is above 0 if the
+        -- partition continues after the offsets of deleted ones, which used_offsets records.
         SELECT greatest(given.committed + 1, CASE WHEN given.committed < 0 AND EXISTS (SELECT FROM queen.used_offsets)
             THEN (SELECT p.first_offset FROM queen.log_partitions p WHERE p.id = given.id) END) OFFSET 0) first_message (at)
     ON CONFLICT (partition_id, consumer_group) DO NOTHING;
@@ -31,6 +33,8 @@ END $$;
  * number. A seek skips the messages that it passes, including open ones, whereas a commit consumes them. Those above the
  * new position start again. Even an expired lease is ended, because its late ack must not move the cursor.
  * p_kafka_offsets has the committed offsets that are outside the log.
+ *
+ * The arrays have an element for each partition. In the update, target.metadata is NULL exactly for a seek.
  *
  * Locks:     the caller holds the cursors. Then their open messages, and as _forget_endings.
  */
@@ -46,6 +50,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_moved record;
 BEGIN
+    -- A seek first removes all open messages.
     PERFORM queen._skip_open(target.id, p_group, p_from => -1, p_to => queen._max_offset(), p_skipped_to => target.position)
     FROM unnest(p_ids, p_positions) target (id, position)
     WHERE p_kafka_metadata IS NULL AND (
@@ -69,6 +74,7 @@ BEGIN
             SELECT x.ctid, x AS earlier, greatest(x.committed + 1, part.log_start) AS first_passed FROM queen.log_consumers x
             WHERE x.partition_id = target.id AND x.consumer_group = p_group OFFSET 0) old_cursor
         WHERE c.ctid = old_cursor.ctid
+        -- restarts means that the outcomes above the new position must be deleted. skipped is the outcome of what a seek passes.
         RETURNING target.id, target.position, target.metadata IS NULL OR target.position < (old_cursor.earlier).committed AS restarts,
             CASE WHEN target.metadata IS NULL AND old_cursor.first_passed <= target.position
                 THEN queen._run_outcome(old_cursor.earlier, old_cursor.first_passed, target.position, 'skipped') END AS skipped

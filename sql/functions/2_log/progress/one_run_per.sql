@@ -1,4 +1,4 @@
--- A task with one_run_per has the conflating group tasks, and a partition for each key. Unlike a plain conflating group, it
+-- A task with one_run_per has a conflating group named "tasks", and a partition for each key. Unlike a plain conflating group, it
 -- promises that a job is replaced only by a newer request with the same key. Besides pops, request_order.sql,
 -- 3_jobs/dlq/replay_order.sql and 3_jobs/jobs/outdated_keys.sql keep that promise.
 
@@ -32,7 +32,8 @@ DECLARE
 BEGIN
     UPDATE queen.log_consumers c SET batch_retry_count = 0
     WHERE c.ctid = r_batch.cursor_tid AND r_pop.consumer_group = 'tasks'
-      AND (c.batch_retry_count > 0 AND c.failed_offset < r_batch.last_offset OR c.attempt_end < r_batch.log_start)
+      AND ((c.batch_retry_count > 0 AND c.failed_offset < r_batch.last_offset) -- an earlier job has failed
+          OR c.attempt_end < r_batch.log_start) -- retention has deleted the job that was tried
       AND (SELECT queen._has_one_run_per(q.tenant_id, q.name) FROM queen.queues q WHERE q.id = r_pop.queue_id)
     RETURNING c.ctid INTO v_tid;
     IF FOUND THEN

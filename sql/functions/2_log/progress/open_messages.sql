@@ -3,6 +3,8 @@
  * cursors past the new messages. With autoAck, it deletes the rows of the due messages instead. p_last_slices has the
  * position in p_slices of each batch's last slice, or NULL.
  *
+ * A batch of the kind due is one message that is already open, and has one slice. One of the kind new has messages above the cursor.
+ *
  * Locks:     the caller holds the cursors, and the rows of the due messages.
  */
 CREATE OR REPLACE FUNCTION queen._open_messages(
@@ -50,6 +52,7 @@ BEGIN
         END IF;
     END LOOP;
     IF cardinality(r_pop.workers) > 1 THEN
+        -- Each lease has its own worker. With a single name, v_leases stays NULL, and all get the first.
         v_leases := (queen._slice_leases(p_slices)).lease_ids;
     END IF;
 
@@ -94,6 +97,8 @@ BEGIN
 END $$;
 
 -- Returns the offset and lease of each message in slices. slice is the position of its slice. The function is inlined.
+--
+-- A slice lists its offsets (kept) only if its segment has lost messages. Otherwise they are counted from the first.
 CREATE OR REPLACE FUNCTION queen._slice_messages(p_slices queen.slice_row[])
 RETURNS TABLE (slice integer, partition_id uuid, at bigint, lease_id text, is_open boolean)
 LANGUAGE sql IMMUTABLE AS $$

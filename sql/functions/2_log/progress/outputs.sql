@@ -3,6 +3,8 @@
 
 -- Returns the key of an output, or without p_group the prefix of those of a message. Keys sort by partition and offset.
 -- Release 5 wrote the offset without the hyphen and the zeros, so its keys follow all of these in their partition.
+--
+-- For example, offset 42 has output/<partition id>/-0000000000000000042/<group>. A bigint has up to 19 digits.
 CREATE OR REPLACE FUNCTION queen._output_key(p_partition_id uuid, p_offset bigint, p_group text) RETURNS text
 LANGUAGE sql STABLE AS $$
     SELECT concat('output/', p_partition_id, '/-', lpad(p_offset::text, 19, '0'), '/', p_group)
@@ -33,13 +35,16 @@ LANGUAGE sql STABLE AS $$
     LIMIT 1
 $$;
 
--- Reports whether an output or progress exceeds 64 KiB. An envelope is a third larger than its content.
+-- Reports whether an output or progress exceeds 64 KiB. An envelope, which is the encrypted form of a value, is a third larger.
 CREATE OR REPLACE FUNCTION queen._is_too_large_value(p_value text, p_encrypted boolean) RETURNS boolean
 LANGUAGE sql IMMUTABLE AS $$
     SELECT octet_length(p_value) > CASE WHEN p_encrypted THEN 88000 ELSE 65536 END
 $$;
 
 -- Implements set_output_v1 and set_progress_v1. p_kind is output or progress.
+--
+-- With p_error, it stores that text in place of the value. Without p_ttl_seconds, the value of a task's job stays as long as the job,
+-- and any other for a day. The longest time is 365 days.
 CREATE OR REPLACE FUNCTION queen._store_job_value(
     p_kind text,
     p_partition_id uuid,
@@ -64,6 +69,7 @@ BEGIN
     SELECT q.encryption_enabled, q.records_completions AND p_ttl_seconds IS NULL INTO v_encrypted, v_stays
     FROM queen._owner(p_partition_id) o JOIN queen.queues q ON q.id = o.queue_id WHERE o.tenant_id = v_tenant;
     IF FOUND THEN
+        -- The lease must be live, or have reserved the output. Otherwise v_delivery stays NULL.
         v_delivery := coalesce((SELECT d.delivery FROM queen._live_delivery(p_partition_id, v_group, p_offset, p_lease_id, v_now) d),
             CASE WHEN p_kind = 'output' THEN queen._reserved_delivery(v_tenant, p_partition_id, v_group, p_offset, p_lease_id) END);
     END IF;
@@ -99,6 +105,8 @@ BEGIN
 END $$;
 
 -- Returns the keys under which the output of a message can be, in order of precedence. The function is inlined.
+--
+-- They are the current key, that of release 5, and that of an awaited output.
 CREATE OR REPLACE FUNCTION queen._output_keys(p_partition_id uuid, p_offset bigint, p_group text) RETURNS text[]
 LANGUAGE sql STABLE AS $$
     SELECT ARRAY[queen._output_key(p_partition_id, p_offset, p_group), concat_ws('/', 'output', p_partition_id, p_offset, p_group),
@@ -128,6 +136,7 @@ BEGIN
         CROSS JOIN LATERAL (
             SELECT (SELECT q.tenant_id FROM queen.queues q WHERE q.id = p.queue_id),
                 queen._output_key(span.id, coalesce(span.first, 0), p_group => NULL),
+                -- '0' is the character after '/', so this bound includes every key of the partition.
                 CASE WHEN coalesce(span.first, span.below) IS NULL THEN concat('output/', span.id, '0')
                     ELSE queen._output_key(span.id, coalesce(span.below, queen._max_offset()), p_group => NULL) END
             FROM queen.log_partitions p WHERE p.id = span.id
@@ -137,6 +146,7 @@ BEGIN
             SELECT x.ctid FROM queen.kv x
             WHERE x.tenant_id = keys.tenant_id AND x.namespace = 'regent.jobs'
               AND x.key >= keys.low COLLATE "C" AND x.key < keys.high COLLATE "C"
+              -- The group follows a prefix that is as long as keys.low.
               AND (substr(x.key, length(keys.low) + 1) <> p_group) IS NOT TRUE
             FOR UPDATE SKIP LOCKED) locked
         LIMIT p_max));

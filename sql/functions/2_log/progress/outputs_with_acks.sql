@@ -6,6 +6,10 @@
  * p_outputs is an array of objects with the members below, where output is JSON as text.
  * An output that is not allowed becomes an error of its job, and raises nothing.
  *
+ * Each row has item, key, value and expires_at. item is the position of the completion on which the output depends. It is -1 if the
+ * output names none, and NULL if the job is already completed and its lease has reserved the output. The output of a task's job does
+ * not expire.
+ *
  * Bounds:    a few index lookups for each.
  */
 CREATE OR REPLACE FUNCTION queen._accept_outputs(p_tenant_id uuid, p_outputs jsonb) RETURNS queen._accepted_output[]

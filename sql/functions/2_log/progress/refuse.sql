@@ -4,6 +4,9 @@
  * The jobs that have waited behind a refused one share its time, because each would otherwise hold up the partition for
  * as long again. The time starts anew for a later job, or if some worker has completed the refused one.
  *
+ * A worker refuses a job that it does not understand, so that another may take it; see refuse_job_v1. refused_to is the last job that
+ * shares the time. It follows the head until p_rollout_seconds have passed since the first refusal.
+ *
  * Locks:     the caller holds the cursor.
  */
 CREATE OR REPLACE FUNCTION queen._refuse_in_order(
@@ -22,7 +25,8 @@ BEGIN
         AND p_offset <= r_cursor.batch_end) IS NOT TRUE THEN
         RETURN NULL;
     END IF;
-    -- A seek removes the last error.
+    -- The earlier time still applies if the refused job is unfinished, unless a seek has removed its last error. It also applies to
+    -- a job that has waited behind that one, unless that one was completed.
     v_continues := CASE WHEN r_cursor.refused_offset > r_cursor.committed THEN r_cursor.last_error IS NOT NULL
         ELSE p_offset <= r_cursor.refused_to AND NOT EXISTS (
             SELECT FROM queen._outcome_at(r_cursor.partition_id, r_cursor.consumer_group, r_cursor.refused_offset) o

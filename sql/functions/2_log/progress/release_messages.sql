@@ -2,6 +2,8 @@
  * Ends the leases of distinct open messages that were not completed, with one statement, and returns a row for each one
  * that had its lease and was not locked. A canceled message is neither delayed nor dead-lettered; the next pop drops it.
  *
+ * A release is one item of an ack, with its message, lease, status, error and delays. In the result, item is that of the release.
+ *
  * Locks:     the caller holds the cursors. The messages, FOR UPDATE SKIP LOCKED.
  * Isolation: READ COMMITTED.
  */
@@ -11,13 +13,16 @@ DECLARE
     r_released record;
     v_now timestamptz := clock_timestamp();
 BEGIN
+    -- Lock each message, and decide what becomes of it. is_final means that it fails for good, and due_at is otherwise the time of its
+    -- next delivery.
     WITH decided AS MATERIALIZED (
         SELECT ack.*, locked.ctid, locked.message,
             ack.status = 'failed' AND NOT rules.canceled AS counts_failure,
             (rules.queue).records_completions AS is_job,
-            NOT rules.canceled AND (ack.status = 'dlq' OR ack.status = 'failed' AND (
+            -- A failure is final if no retry is left, or if the retry would be due after the job's expiry.
+            NOT rules.canceled AND (ack.status = 'dlq' OR (ack.status = 'failed' AND (
                 NOT queen._has_retries(rules.queue, (locked.message).failures)
-                OR queen._is_too_late(ack.partition_id, ack.consumer_group, ack."offset", retry.due_at))) AS is_final,
+                OR queen._is_too_late(ack.partition_id, ack.consumer_group, ack."offset", retry.due_at)))) AS is_final,
             ack.status = 'dlq' OR queen._keeps_dead_letters(rules.queue) AS keeps_letter,
             CASE WHEN ack.status = 'failed' THEN retry.due_at
                 ELSE queen._postponed_until(ack.partition_id, ack.consumer_group, ack."offset", retry.due_at, v_now) END AS due_at
@@ -26,6 +31,7 @@ BEGIN
             SELECT m.ctid, m AS message FROM queen.log_open_messages m
             WHERE m.partition_id = ack.partition_id AND m.consumer_group = ack.consumer_group AND m."offset" = ack."offset"
               AND m.lease_id = ack.lease_id COLLATE "C"
+              -- The lease must be live, unless the ack gives back a job with an expiry that no handler has seen.
               AND (m.due_at > v_now
                   OR queen._takes_back_start(ack.partition_id, ack."offset", ack."offset", ack.status, ack.retry_after_ms))
             FOR UPDATE SKIP LOCKED
@@ -48,13 +54,14 @@ BEGIN
             OFFSET 0 -- draws the jitter once
         ) retry
     ), released AS (
+        -- The messages that will be delivered again lose their lease. After split or unstarted, this delivery does not count.
         UPDATE queen.log_open_messages m
         SET lease_id = NULL, due_at = d.due_at, lease_ahead = false, lease_shared = NULL, lease_timed_out = NULL, stalled_since = NULL,
             token_position = NULL, attempts = m.attempts - (d.status IN ('split', 'unstarted'))::integer,
             failures = m.failures + d.counts_failure::integer, handling = queen._next_handling(m.handling, d.status, d.retry_after_ms),
             last_error = coalesce(queen._reported_error(d.status, d.error), m.last_error),
             last_error_at = CASE WHEN queen._reported_error(d.status, d.error) IS NULL THEN m.last_error_at ELSE v_now END,
-            last_stack = CASE WHEN d.status = 'failed' OR d.status = 'retry' AND d.stack <> '' THEN queen._clip_error(d.stack, 16000)
+            last_stack = CASE WHEN d.status = 'failed' OR (d.status = 'retry' AND d.stack <> '') THEN queen._clip_error(d.stack, 16000)
                 ELSE m.last_stack END
         FROM decided d WHERE m.ctid = d.ctid AND NOT d.is_final
     ), ended AS (
@@ -69,6 +76,7 @@ BEGIN
             SELECT x.ctid FROM queen.log_consumers x
             WHERE x.partition_id = cursors.partition_id AND x.consumer_group = cursors.consumer_group AND x.next_due > cursors.due_at)
     )
+    -- Collect what the statements below record: outcomes, attempts for the statistics, dead letters and tokens to return.
     SELECT array_agg(d.item) AS items, array_agg(d.is_final AND d.keeps_letter) AS dead_lettered,
         array_agg(queen._message_outcome(d.message, 'dead_letter', nullif(d.error, ''))) FILTER (WHERE d.is_final) AS outcomes,
         array_agg(queen._message_outcome(d.message, 'retrying')) FILTER (WHERE d.is_job AND d.counts_failure AND NOT d.is_final) AS retries,

@@ -7,6 +7,7 @@ CREATE OR REPLACE FUNCTION queen._repair_cursor_times(p_now timestamptz) RETURNS
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     UPDATE queen.log_consumers c
+    -- All times move back by as much as the last delivery lies in the future.
     SET lease_expires_at = c.lease_expires_at - greatest(c.claimed_at - p_now, '0'),
         lease_acquired_at = c.lease_acquired_at - greatest(c.claimed_at - p_now, '0'),
         retry_at = c.retry_at - greatest(c.claimed_at - p_now, '0'),

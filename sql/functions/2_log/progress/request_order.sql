@@ -1,7 +1,7 @@
 -- A delayed job enters its partition when it is due, so it can lie behind a job that was requested after it. With one_run_per
 -- it must not replace that job. These functions find the order of the requests.
 
--- Returns when a message was stored and when its job was requested, or NULLs if the group tasks has no message at the offset.
+-- Returns when a message was stored and when its job was requested, or NULLs if the group "tasks" has no message at the offset.
 CREATE OR REPLACE FUNCTION queen._request_times(
     p_partition_id uuid, p_offset bigint, OUT stored_at timestamptz, OUT requested_at timestamptz
 )
@@ -27,10 +27,12 @@ DECLARE
     v_latest timestamptz := r_times.requested_at;
     v_offset bigint := p_last;
 BEGIN
+    -- The last job is the answer if it was not delayed, or if the task has no one_run_per, which alone uses the group "tasks".
     IF r_times.requested_at = r_times.stored_at
        OR (SELECT queen._task_group(o.queue_id) FROM queen._owner(p_partition_id) o) IS DISTINCT FROM 'tasks' THEN
         RETURN p_last;
     END IF;
+    -- Walk backward. No job was requested after it was stored, so the walk ends at one that was stored before the latest request.
     WHILE v_offset > p_first AND (r_times.stored_at <= v_latest) IS NOT TRUE LOOP
         v_offset := v_offset - 1;
         r_times := queen._request_times(p_partition_id, v_offset);

@@ -2,9 +2,11 @@
 -- worker therefore reserves the output with that ack. The output's row then names the lease that may still store it
 -- (reserved_by), and tells for how long readers should wait for that (pending_until).
 
+-- Returns the JSON members of a reservation. Readers wait until the lease would have expired, and at least 10 seconds.
 CREATE OR REPLACE FUNCTION queen._reservation(p_lease_id text, p_expires_at timestamptz, p_now timestamptz) RETURNS jsonb
 LANGUAGE sql STABLE AS $$
-    SELECT jsonb_build_object('reserved_by', p_lease_id, 'reserved_at', p_now, 'pending_until', greatest(p_expires_at, p_now + interval '10 seconds'))
+    SELECT jsonb_build_object('reserved_by', p_lease_id, 'reserved_at', p_now,
+        'pending_until', greatest(p_expires_at, p_now + interval '10 seconds'))
 $$;
 
 /*

@@ -25,13 +25,16 @@ END $$;
 
 -- Returns the queue's delay before that retry. The jitter of up to 25% keeps messages that failed together from retrying
 -- together.
+--
+-- The delay doubles with each failure, up to retryBackoffMaxMs. If that is 0, the limit is the largest integer.
 CREATE OR REPLACE FUNCTION queen._backoff_ms(r_queue queen.queues, p_failures integer) RETURNS integer
 LANGUAGE sql VOLATILE AS $$
     SELECT least(greatest(r_queue.retry_backoff_ms, 0) * 2 ^ least(p_failures, 31) * (1 + random() / 4),
         greatest(coalesce(nullif(r_queue.retry_backoff_max_ms, 0), 2147483647), r_queue.retry_backoff_ms))::integer
 $$;
 
--- Returns how long a message waits, or NULL if it does not. The delays of the ack are as in _ack_request.
+-- Returns how long a message waits, or NULL if it does not. The first delay that is given applies: that of the
+-- ack in seconds or milliseconds, where -1 means none; the queue's back-off, where 0 does; or the consumer's default.
 CREATE OR REPLACE FUNCTION queen._retry_delay(p_retry_after_seconds integer, p_retry_after_ms integer,
     p_backoff_ms integer, p_default_ms integer)
 RETURNS interval
@@ -61,5 +64,5 @@ $$;
 CREATE OR REPLACE FUNCTION queen._next_handling(p_handling text, p_status text, p_retry_after_ms integer) RETURNS text
 LANGUAGE sql IMMUTABLE AS $$
     SELECT CASE WHEN p_status = 'split' THEN 'singly'
-        WHEN p_status IN ('failed', 'dlq') OR p_retry_after_ms >= 0 AND p_handling = 'alone' THEN NULL ELSE p_handling END
+        WHEN p_status IN ('failed', 'dlq') OR (p_retry_after_ms >= 0 AND p_handling = 'alone') THEN NULL ELSE p_handling END
 $$;

@@ -21,12 +21,14 @@
 -- Each ending is recorded in log_outcomes by finish.sql, except for a completion on a queue that no task has defined. A
 -- finished message from the cursor's first_received on that has no outcome is therefore completed.
 
+-- Returns the name of a state in the column "As a job".
 CREATE OR REPLACE FUNCTION queen._job_word(p_state text) RETURNS text
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT CASE p_state WHEN 'queued' THEN 'pending' WHEN 'discarded' THEN 'dead_letter' WHEN 'redriven' THEN 'unknown'
         WHEN 'skipped' THEN 'canceled' ELSE p_state END
 $$;
 
+-- Returns the name of a state in the column "As a message".
 CREATE OR REPLACE FUNCTION queen._message_word(p_state text) RETURNS text
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT CASE WHEN p_state IN ('queued', 'running', 'canceling') THEN 'processing' WHEN p_state = 'retrying' THEN 'pending'
@@ -55,6 +57,7 @@ DECLARE
     v_deferred int8multirange := '{}';
     r_rule queen._state_rule;
 BEGIN
+    -- Read the partition, the cursor and the cancellations, and then work out the sets of offsets that the rules need.
     SELECT p AS part, (SELECT x FROM queen.log_consumers x WHERE x.partition_id = p.id AND x.consumer_group = p_group) AS cursor,
         cancellations.canceled, cancellations.deferred
     INTO r_stored FROM queen.log_partitions p, (
@@ -72,6 +75,7 @@ BEGIN
             WHERE g.consumer_group = p_group), -1);
         r_cursor.first_received := r_cursor.committed + 1;
     END IF;
+    -- Up to restricted_to, a message may have been redriven to a single group.
     IF (r_stored.part).restricted_to >= p_from THEN
         SELECT coalesce(range_agg(queen._just(x."offset")), '{}') INTO v_for_other_groups FROM queen.log_redrives x
         WHERE x.partition_id = p_partition_id AND x."offset" BETWEEN greatest(p_from, (r_stored.part).log_start) AND p_to
@@ -85,6 +89,7 @@ BEGIN
     IF v_unfinished && v_unassigned THEN
         v_expired := queen._expired_offsets(r_cursor, v_unfinished * v_unassigned, p_now);
     END IF;
+    -- A job that is canceled or has expired stays canceling while its hook has yet to run.
     IF r_stored.deferred IS NOT NULL THEN
         v_deferred := queen._deferred_offsets(r_stored.part, r_cursor, r_stored.deferred, v_unfinished);
     END IF;

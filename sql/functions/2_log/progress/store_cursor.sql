@@ -48,11 +48,12 @@ BEGIN
         attempts, failures, expiries, handling, last_error, last_error_at, last_stack, refused_at)
     VALUES (r_cursor.partition_id, r_cursor.consumer_group, p_offset, v_due, r_cursor.lease_acquired_at,
         r_cursor.worker_name,
+        -- Each counter and error of the cursor is copied only if it belongs to this message.
         CASE WHEN p_offset = r_cursor.attempt_offset THEN r_cursor.attempt_count
-            WHEN p_offset BETWEEN r_cursor.attempt_offset AND r_cursor.attempt_end THEN 1 ELSE 0 END,
-        CASE WHEN r_cursor.failed_offset < p_offset THEN 0 ELSE r_cursor.batch_retry_count END,
+            WHEN p_offset BETWEEN r_cursor.attempt_offset AND r_cursor.attempt_end THEN 1 ELSE 0 END, -- attempts
+        CASE WHEN r_cursor.failed_offset < p_offset THEN 0 ELSE r_cursor.batch_retry_count END, -- failures
         CASE WHEN p_offset = r_cursor.expired_offset THEN r_cursor.expired_count
-            WHEN p_offset <= r_cursor.isolated_to THEN 1 ELSE 0 END,
+            WHEN p_offset <= r_cursor.isolated_to THEN 1 ELSE 0 END, -- expiries
         CASE WHEN p_offset <= r_cursor.handling_to THEN r_cursor.handling END,
         CASE WHEN p_offset = r_cursor.last_error_offset THEN r_cursor.last_error END,
         CASE WHEN p_offset = r_cursor.last_error_offset THEN r_cursor.last_error_at END,

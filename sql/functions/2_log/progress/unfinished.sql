@@ -14,12 +14,14 @@ LANGUAGE sql IMMUTABLE AS $$
         WHEN p_attempts > 0 OR p_has_error THEN 'retrying' ELSE 'pending' END
 $$;
 
+-- Returns the state of an open message.
 CREATE OR REPLACE FUNCTION queen._open_state(r_message queen.log_open_messages, p_now timestamptz) RETURNS text
 LANGUAGE sql IMMUTABLE AS $$
     SELECT queen._delivery_state(r_message.lease_id IS NOT NULL, r_message.due_at, r_message.attempts,
         r_message.last_error IS NOT NULL, p_now)
 $$;
 
+-- Returns the last error of an open message. An expired lease counts even before a pop has recorded it.
 CREATE OR REPLACE FUNCTION queen._open_error(r_message queen.log_open_messages, p_now timestamptz) RETURNS text
 LANGUAGE sql IMMUTABLE AS $$
     SELECT CASE WHEN r_message.attempts > 0 AND r_message.lease_id IS NOT NULL AND r_message.due_at <= p_now
@@ -48,7 +50,7 @@ $$;
 CREATE OR REPLACE FUNCTION queen._cursor_error(r_cursor queen.log_consumers, p_offset bigint, p_state text, p_now timestamptz) RETURNS text
 LANGUAGE sql IMMUTABLE AS $$
     SELECT CASE WHEN p_state = 'retrying' AND r_cursor.lease_expires_at <= p_now THEN 'the lease expired'
-        WHEN p_offset = r_cursor.last_error_offset OR r_cursor.lease_conflated AND p_state <> 'pending' THEN r_cursor.last_error END
+        WHEN p_offset = r_cursor.last_error_offset OR (r_cursor.lease_conflated AND p_state <> 'pending') THEN r_cursor.last_error END
 $$;
 
 -- Applies these rules to a range. Returns the offsets that a cursor has open, that have a live lease of their own, and
@@ -73,6 +75,7 @@ BEGIN
     open := '{}';
     leased := '{}';
     retrying := '{}';
+    -- First the open messages, which lie at or below the cursor.
     IF r_cursor.next_due IS NOT NULL AND p_from <= r_cursor.committed THEN
         SELECT coalesce(range_agg(m.at), '{}'), coalesce(range_agg(m.at) FILTER (WHERE m.state = 'running'), '{}'),
             coalesce(range_agg(m.at) FILTER (WHERE m.state = 'retrying'), '{}')
@@ -86,6 +89,7 @@ BEGIN
         ) m;
     END IF;
     running := leased;
+    -- Then the messages above the cursor, unless it has no attempt, back-off or error.
     IF p_to <= r_cursor.committed OR num_nonnulls(r_cursor.attempt_offset, r_cursor.retry_at, r_cursor.last_error) = 0 THEN
         RETURN;
     END IF;

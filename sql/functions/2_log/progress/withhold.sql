@@ -11,6 +11,7 @@ $$;
 -- They start low, because another server may have the key, and grow so that a backlog of such jobs does not keep the database busy.
 CREATE OR REPLACE FUNCTION queen._withheld_delay_ms(p_since timestamptz) RETURNS integer
 LANGUAGE sql VOLATILE AS $$
+    -- A quarter of the time so far, between 0.5 and 60 seconds, less a jitter of up to 25%.
     SELECT ceil(1000 * least(greatest(date_part('epoch', clock_timestamp() - p_since) / 4, 0.5), 60) * (1 - random() / 4))::integer
 $$;
 

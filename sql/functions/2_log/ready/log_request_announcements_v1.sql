@@ -6,6 +6,10 @@
  * would have to withdraw it at once. With p_renewal, the caller states that its last request was granted and has not
  * been withdrawn. The open transactions have then seen it.
  *
+ * Returns the outcome (granted, busy or unavailable) and the position for the next call, which is a transaction id. The sequence
+ * announce_until holds the end of the request, in seconds since the epoch. _has_open_changes looks for transactions that have written
+ * and not yet committed, and so might not announce their change.
+ *
  * Isolation: READ COMMITTED.
  * Bounds:    one index lookup; unless it is a renewal or there has been a push, as _has_open_changes.
  * Raises:    QN403 unless the session may act for the default tenant.

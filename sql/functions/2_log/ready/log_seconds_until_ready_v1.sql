@@ -25,6 +25,7 @@ BEGIN
         queen._list_length(p_namespaces), queen._list_length(p_tasks), queen._list_length(p_consumer_groups),
         queen._list_length(p_tenant_ids));
     RETURN QUERY
+    -- The first branch is for an entry that names its queue, and the second for one with labels (a namespace, a task or both).
     SELECT coalesce(CASE WHEN w.queue IS NOT NULL THEN (
         SELECT queen._seconds_until_ready(q.id,
             q.has_controls OR queen._may_have_kafka_members(q.kafka_group_hashes, w.consumer_group), w.partition,
@@ -35,7 +36,8 @@ BEGIN
                 SELECT FROM queen.consumer_groups_metadata m
                 WHERE m.tenant_id = q.tenant_id AND m.consumer_group = w.consumer_group AND m.queue_id = q.id
                   AND m.partition_name = '' AND m.namespace = '' AND m.task = '')
-            THEN 0 ELSE queen._seconds_until_ready(q.id,
+            THEN 0 -- the group has no registration for the whole queue, which is the row with three empty strings
+            ELSE queen._seconds_until_ready(q.id,
                 q.has_controls OR queen._may_have_kafka_members(q.kafka_group_hashes, w.consumer_group), p_partition => NULL,
                 p_group => w.consumer_group) END)
         FROM queen._labelled(queen._tenant(w.tenant), w.namespace, w.task) q
@@ -49,7 +51,7 @@ COMMENT ON FUNCTION queen.log_seconds_until_ready_v1(text[], text[], text[], tex
 'further push. Takes no lease.';
 
 -- Returns the result for one queue, or NULL if nothing is pending. A refund in another partition does not wake a pop of
--- one partition, so a group without tokens tries again every second. maxConcurrency does not apply to pops with
+-- one partition, so a group without tokens tries again after 0.75 s at most. maxConcurrency does not apply to pops with
 -- autoAck, so it is not checked here.
 CREATE OR REPLACE FUNCTION queen._seconds_until_ready(
     p_queue_id uuid,
@@ -65,6 +67,7 @@ DECLARE
     r_round queen._round;
 BEGIN
     IF v_refused > 0 THEN
+        -- Infinity means that the group is paused, and the end of a pause is reported as a change.
         RETURN CASE WHEN v_refused < 'infinity' THEN least(v_refused, 0.75) END;
     ELSIF p_partition IS NOT NULL THEN
         RETURN (
@@ -77,6 +80,8 @@ BEGIN
     ELSIF EXISTS (SELECT FROM queen._arrivals(p_queue_id)) THEN
         RETURN 0;
     END IF;
+    -- Look at the partitions that were written since the group's watermark (last_empty_scan_at), and at the older ones that it lists as
+    -- still pending (held).
     SELECT w.last_empty_scan_at, w.held INTO r_round.write_at, r_round.still_pending
     FROM queen.consumer_watermarks w WHERE w.queue_id = p_queue_id AND w.consumer_group = p_group;
     r_round.write_at := queen._watermark_bound(r_round.write_at) - interval '1 microsecond';
