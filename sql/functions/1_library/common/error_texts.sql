@@ -13,7 +13,8 @@ BEGIN
     IF v_parts IS NULL THEN
         RETURN left(p_error, p_length);
     END IF;
-    -- A character takes less than six bytes of a part, so the limit cuts only a text that imitates the format.
+    -- Keep the word before the first colon and the parts up to p_length: for 1000, width_bucket is 2, so two parts remain.
+    -- A character takes less than six bytes of a part, so the limit of 7 * p_length cuts only a text that imitates the format.
     RETURN left(replace(p_error COLLATE "C", v_parts, array_to_string(
         (string_to_array(v_parts, ':'))[:1 + width_bucket(p_length, '{200,1000,2000,16000}'::integer[])], ':')), 7 * p_length);
 END $$;
@@ -32,6 +33,7 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
 $$;
 
 -- Reports whether a filter on errors asks for more than a type, which is all that the database can read of an encrypted error.
+-- "ValueError" and "ValueError:" do not, and "disk full" does.
 CREATE OR REPLACE FUNCTION queen._reads_error_text(p_part text) RETURNS boolean
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT coalesce(p_part COLLATE "C" !~ '^(?:[0-9A-Za-z_.<>]*(?:Error|Exception|: ?))?$', false)

@@ -1,3 +1,14 @@
+-- A message id is a UUIDv7 with these bits, from the highest:
+--
+--   48  milliseconds since 1970
+--    4  the version, 7
+--   12  the microseconds within the millisecond
+--    2  the variant, binary 10
+--   42  the nonce, a number that the push has drawn
+--   20  the message's distance from the first offset of its segment
+--
+-- A segment's id_base has 0 in the last field. As text, that field is the last five digits, which follow 31 other characters.
+
 /*
  * Returns the message id of frame p_k of a segment: the segment's id_base + p_k. The functions in this file declare
  * the same volatility as their bodies, so that PostgreSQL can inline them.
@@ -18,6 +29,7 @@ $$;
 
 -- Returns the first 64 bits of a UUIDv7 in hex: milliseconds, version, microseconds. A float represents whole
 -- microseconds until the year 2255 and costs half as much as numeric.
+-- 28672 is 0x7000, the version.
 CREATE OR REPLACE FUNCTION queen._uuid_head(p_stamp timestamptz) RETURNS text
 LANGUAGE sql STABLE PARALLEL SAFE AS $$
     SELECT lpad(to_hex(((date_part('epoch', p_stamp) * 1000000::float8)::bigint / 1000 << 16) | 28672::bigint
@@ -53,6 +65,7 @@ $$;
 -- Returns the hash seed of a partition, so that equal transaction ids in different partitions hash differently.
 CREATE OR REPLACE FUNCTION queen._id_seed(p_partition_id uuid) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    -- The first four and the last four bytes of the id, as one number.
     SELECT ('x' || encode(overlay(uuid_send(p_partition_id) PLACING '' FROM 5 FOR 8), 'hex'))::bit(64)::bigint
 $$;
 
@@ -61,7 +74,7 @@ $$;
 CREATE OR REPLACE FUNCTION queen._draw_lease_id(p_partition_id uuid, p_now timestamptz) RETURNS text
 LANGUAGE sql VOLATILE AS $$
     SELECT (queen._uuid_head(p_now)
-        || to_hex((8388608 + random() * 1048575)::integer)
+        || to_hex((8388608 + random() * 1048575)::integer) -- six digits: 8 (the variant) and five random ones
         || left(replace(p_partition_id::text, '-', ''), 10))::uuid::text
 $$;
 

@@ -6,6 +6,7 @@
  *
  * All kinds of locks share the count. Those that a pop takes later have a higher limit, so that the earlier ones always
  * leave some: 16 for scan watermarks, 32 for registrations and new cursors, and 48 for new slots.
+ * A push that creates pooled partitions has the limit 64.
  */
 CREATE OR REPLACE FUNCTION queen._count_lock(p_limit integer) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
@@ -30,7 +31,7 @@ DECLARE
 BEGIN
     IF NOT pg_try_advisory_xact_lock_shared(p_set) THEN
         RETURN NULL;
-    ELSIF NOT queen._count_lock(p_limit) THEN
+    ELSIF NOT queen._count_lock(p_limit) THEN -- the allowance is used up, so lock the whole set exclusively
         RETURN nullif(pg_try_advisory_xact_lock(p_set), false);
     ELSIF pg_try_advisory_xact_lock(p_member) THEN
         RETURN true;

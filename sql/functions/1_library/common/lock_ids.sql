@@ -1,5 +1,9 @@
--- Returns the advisory lock id for a name, or NULL for an unknown name. This file defines all advisory lock ids. The
--- locks are transaction-level, except 'schema', which db/migrate takes as a session lock, and the tests of _is_locked.
+-- This file defines all advisory lock ids. Each function only computes an id, and its comment says what the lock is for. The last
+-- argument of a hash is a seed, whose value only keeps the kinds of locks apart. A lock that is *only tried* is never waited for.
+--
+-- The locks are transaction-level, except 'schema', which db/migrate takes as a session lock, and the tests of _is_locked.
+
+-- Returns the id of a lock that exists once in the database, or NULL for an unknown name. The numbers are arbitrary.
 CREATE OR REPLACE FUNCTION queen._lock_id(p_name text) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT CASE p_name
@@ -29,7 +33,7 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
 $$;
 
 -- Guards a group's set of cursors. Moving or deleting cursors waits for this lock; a pop that creates a cursor tries
--- it, as the set of _try_lock_member.
+-- it in shared mode, or exclusively in place of many _first_contact_locks (see _try_lock_member).
 CREATE OR REPLACE FUNCTION queen._cursors_lock(p_queue_id uuid, p_group text) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT hashtextextended(p_queue_id::text || ':' || p_group COLLATE "C", 44)

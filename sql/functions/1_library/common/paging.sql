@@ -1,4 +1,5 @@
--- Encodes a position in a list as URL-safe text.
+-- Encodes a position in a list as URL-safe text: the unpadded base64url of a JSON array such as ["newest", 41, "orders", "eu"].
+-- p_order names the sort order, and the other three arguments are the sort key, whose meaning depends on the list.
 CREATE OR REPLACE FUNCTION queen._page_cursor(
     p_order text,
     p_rank bigint,

@@ -13,6 +13,7 @@ BEGIN
         RETURN 0;
     END IF;
     -- The weight in a number's binary format is the count of its groups of four digits before the point, less one.
+    -- It is in bytes 2 and 3 of numeric_send.
     RETURN (
         SELECT sum(CASE WHEN abs(x.n) < 1 THEN scale(x.n)
             ELSE 4 * (get_byte(numeric_send(x.n), 2) * 256 + get_byte(numeric_send(x.n), 3)) END)

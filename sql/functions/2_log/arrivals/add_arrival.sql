@@ -13,6 +13,7 @@ CREATE OR REPLACE FUNCTION queen._add_arrival(
 ) RETURNS queen.enqueued_job_v2
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
+    -- The number of this transaction's earlier arrivals, which a setting counts.
     v_earlier bigint := coalesce(nullif(current_setting('regent.arrivals', true), ''), '0')::bigint;
     v_xid xid8;
     v_now timestamptz;
@@ -33,6 +34,8 @@ BEGIN
     IF queen._may_notify() THEN
         PERFORM queen._notify_push(p_queue_id, v_position);
     END IF;
-    RETURN ROW(0, queen._encode_reference(p_queue, p_key, v_id::text, p_offset => NULL, p_deliver_at => v_now), false, v_id::text,
-        false)::queen.enqueued_job_v2;
+    RETURN ROW(0, -- item
+        queen._encode_reference(p_queue, p_key, v_id::text, p_offset => NULL, p_deliver_at => v_now),
+        false, v_id::text, false -- duplicate, transaction_id, canceling
+    )::queen.enqueued_job_v2;
 END $$;

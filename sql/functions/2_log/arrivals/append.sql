@@ -1,4 +1,7 @@
 -- The two ways in which a move stores arrivals. The caller has locked the partitions of their targets.
+--
+-- Both end with _follow_arrivals, for the jobs that need more than a segment: those that have a cancellation or signals, and the *late*
+-- ones. A job is late if its segment's time is too far from the time in its reference for a search to find it.
 
 -- Returns when a job must have been enqueued to be found by that time in a shared segment with this timestamp. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._prompt_arrivals(p_stamp timestamptz) RETURNS tstzrange
@@ -11,12 +14,13 @@ CREATE OR REPLACE FUNCTION queen._append_arrivals(r_queue queen.queues, p_arriva
 RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r_group queen._push_group := ROW(0, r_target.partition_id, 1, r_target.jobs, r_queue.dedup_window_seconds, false, NULL, NULL);
+    r_group queen._push_group := ROW(0, r_target.partition_id, 1, r_target.jobs, -- grp, partition_id, first_item, last_item
+        r_queue.dedup_window_seconds, false, NULL, NULL); -- dedup_window_seconds, encrypted, nonce, task_id
     r_items record;
     r_first queen.push_row;
 BEGIN
     SELECT array_agg(a.payload) AS payloads, array_agg(a.id::text) AS ids, array_agg(a.headers) AS headers INTO r_items FROM unnest(p_arrivals) a;
-    -- The ids are unique.
+    -- The ids are unique, so they need no deduplication.
     r_first := (queen._append_groups(ARRAY[r_group], ARRAY[r_target.partition_tid], queen._new_append_options(p_deduplicates => false),
         r_items.payloads, r_items.ids, p_headers => queen._unless_all_null(r_items.headers)))[1];
     PERFORM queen._follow_arrivals(r_queue, array_agg(ROW(moved.arrival, r_target.partition_id, r_first.base_offset + moved.number - 1,
@@ -40,13 +44,14 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     c_tick CONSTANT interval := '1 microsecond';
     v_now timestamptz := greatest(clock_timestamp(), now(), queen._latest_clock());
-    v_last_xid xid8 := greatest(pg_snapshot_xmax(pg_current_snapshot()), pg_current_xact_id());
+    v_last_xid xid8 := greatest(pg_snapshot_xmax(pg_current_snapshot()), pg_current_xact_id()); -- a higher one is from another cluster
     v_nonce bigint := queen._draw_nonce();
-    v_heads queen._new_head[];
-    v_followed queen._moved_arrival[];
+    v_heads queen._new_head[]; -- the partition rows to update
+    v_followed queen._moved_arrival[]; -- for _follow_arrivals
     v_last_offset bigint;
 BEGIN
     WITH ends AS MATERIALIZED (
+        -- 1. Read where each target's partition ends. A write up to lazy_until need not update the partition's row.
         SELECT target.*, head.txns_start, head.head_offset, head.head_stamp, head.head_cum, queen._id_seed(head.id) AS seed,
             -- CASE rules out the partial indexes.
             (SELECT CASE WHEN NOT p.settled AND p.oldest_live_at IS NOT NULL AND p.oldest_txn_at IS NOT NULL
@@ -56,24 +61,28 @@ BEGIN
         FROM unnest(p_targets) target
         CROSS JOIN LATERAL (SELECT * FROM queen.partition_head h WHERE h.id = target.partition_id OFFSET 0) head
     ), numbered AS (
+        -- 2. Number the jobs of each partition by time, with their running size and highest id.
         -- FULL rules out a nested loop. Each arrival has exactly one target.
         SELECT ends.*, job.arrival, job.id, job.at, job.bytes, row_number() OVER by_time AS number,
             ends.head_cum + sum(job.bytes) OVER by_time AS cum_bytes, greatest(ends.highest_id, max(job.id) OVER by_time) AS high
         FROM (
             SELECT a AS arrival, coalesce(a.key, '') AS key, a.priority_base, a.id::text COLLATE "C" AS id,
                 CASE WHEN a.xid <= v_last_xid THEN least(greatest(a.enqueued_at, a.began_at), v_now) ELSE v_now END AS at,
-                36 + octet_length(a.payload) + coalesce(octet_length(a.headers), 0) AS bytes
+                36 + octet_length(a.payload) + coalesce(octet_length(a.headers), 0) AS bytes -- 36 is the length of the id
             FROM unnest(p_arrivals) a) job
         FULL JOIN ends ON coalesce(ends.key, '') COLLATE "C" = job.key AND ends.priority_base = job.priority_base
         WINDOW by_time AS (PARTITION BY ends.partition_id ORDER BY job.at, (job.arrival).position ROWS UNBOUNDED PRECEDING)
     ), placed AS MATERIALIZED (
-        -- Each timestamp is at least a microsecond after the previous one.
+        -- 3. Give each job its offset and timestamp. The running maximum makes each timestamp at least a microsecond later than the
+        -- previous one: the times 5, 5 and 9 become 5, 6 and 9. An id within the range of a stored segment is out of order, and needs
+        -- a row in log_hashes; see ../push/id_index.sql.
         SELECT n.*, n.head_offset + n.number AS "offset", hashtextextended(n.id, n.seed) AS hash,
             greatest(n.head_stamp, max(n.at - n.number * c_tick) OVER (PARTITION BY n.partition_id ORDER BY n.number)) + n.number * c_tick AS stamp,
             CASE WHEN n.id <= n.highest_id THEN EXISTS (SELECT FROM queen._next_range(n.partition_id, n.txns_start, n.id) t WHERE t.lo <= n.id)
                 ELSE false END AS out_of_order
         FROM numbered n
     ), segments AS (
+        -- 4. Write the segments and their deduplication index. XOR with the seed gives each partition a nonce of its own.
         INSERT INTO queen.log_segments (partition_id, base_offset, end_offset, created_at, id_base, frames, bytes, orig_bytes, cum_bytes,
             payloads, transaction_ids, headers)
         SELECT p.partition_id, p."offset", p."offset", p.stamp, queen._id_base(p.stamp, v_nonce # p.seed), 1, p.bytes, p.bytes, p.cum_bytes,
@@ -85,6 +94,7 @@ BEGIN
     ), hashes AS (
         INSERT INTO queen.log_hashes (partition_id, hash, "offset") SELECT p.partition_id, p.hash, p."offset" FROM placed p WHERE p.out_of_order
     )
+    -- 5. Return the new heads of the rows that must be updated, the last offset, and the jobs for _follow_arrivals.
     SELECT array_agg(ROW(last.partition_tid, last."offset", last.first_stamp, last.stamp, last.cum_bytes)::queen._new_head)
             FILTER (WHERE (last.stamp <= last.lazy_until) IS NOT TRUE),
         max(last."offset"), (

@@ -9,6 +9,7 @@ LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_positions int8multirange;
 BEGIN
+    -- row_xid is the xmin with which the row was written. A copy has another xmin.
     SELECT CASE WHEN b.xmin = b.row_xid THEN b.positions END INTO v_positions FROM queen.arrival_bounds b ORDER BY b.xid DESC LIMIT 1;
     RETURN coalesce(v_positions, queen._all_positions());
 END $$;
@@ -29,7 +30,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     c_max_listed CONSTANT integer := 100;
     r_last record;
-    v_recent bigint;
+    v_recent bigint; -- the first position of the previous call's transaction
     v_row_xid xid;
 BEGIN
     SELECT b.xid, b.xmin = b.row_xid AS is_valid INTO r_last FROM queen.arrival_bounds b ORDER BY b.xid DESC LIMIT 1;
@@ -47,27 +48,29 @@ BEGIN
             + queen._positions_per_transaction() END) AS positions -- the last range has no end, because more may follow
         FROM (SELECT x.xid FROM queen._all_arrivals() x LIMIT c_max_listed) a
     ), possible AS (
-        SELECT r.positions FROM remaining r
+        SELECT r.positions FROM remaining r -- the transactions that still have arrivals
         UNION ALL
+        -- The open transactions.
         SELECT int8range(queen._first_position(t.xid), queen._first_position(t.xid) + queen._positions_per_transaction())
         FROM pg_snapshot_xip(pg_current_snapshot()) t (xid)
         UNION ALL
+        -- The recent and future ones.
         SELECT int8range(least(v_recent, queen._first_position(pg_snapshot_xmax(pg_current_snapshot()))), NULL)
-    ), replaced AS (
+    ), replaced AS ( -- deletes the previous row, or all rows if that one is a copy
         DELETE FROM queen.arrival_bounds b
         WHERE b.xid >= CASE WHEN r_last.is_valid THEN least(r_last.xid, pg_current_xact_id()) ELSE '0' END AND b.xid <> pg_current_xact_id()
     )
     INSERT INTO queen.arrival_bounds AS b (xid, row_xid, positions)
     SELECT pg_current_xact_id(), xid(pg_current_xact_id()), range_agg(p.positions) * queen._possible_positions() FROM possible p
-    ON CONFLICT (xid) DO UPDATE SET positions = excluded.positions
+    ON CONFLICT (xid) DO UPDATE SET positions = excluded.positions -- a second call in one transaction
     RETURNING nullif(b.xmin, b.row_xid) INTO v_row_xid;
-    IF v_row_xid IS NOT NULL THEN -- in a subtransaction
+    IF v_row_xid IS NOT NULL THEN -- in a subtransaction, the row's xmin is not the transaction's id
         UPDATE queen.arrival_bounds b SET row_xid = v_row_xid WHERE b.xid = pg_current_xact_id();
     END IF;
 END $$;
 
--- Makes the next search read all positions. If the bounds have hidden an arrival, the archive may have passed its time, so all
--- arrivals then count as begun now. It waits for _narrow_positions.
+-- Makes the next search read all positions. An arrival outside the bounds, such as one copied from another cluster, has been *hidden*
+-- from searches. The archive may then have passed its time, so all arrivals count as begun now. It waits for _narrow_positions.
 CREATE OR REPLACE FUNCTION queen._reveal_arrivals() RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN

@@ -11,13 +11,13 @@ CREATE OR REPLACE FUNCTION queen.log_move_arrivals_step_v1() RETURNS SETOF queen
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
-    c_queue_cost CONSTANT integer := 10; -- in arrivals
+    c_queue_cost CONSTANT integer := 10; -- a queue counts as at least this many arrivals, which limits a step to 100 queues
     v_visited uuid[] := '{}';
     v_queue_id uuid;
     v_from xid8 := '0';
     v_moved integer;
     v_cost integer := 0;
-    r_out queen.step_row := ROW(0, true);
+    r_out queen.step_row := ROW(0, true); -- worked, done; done stays true until the step has reached its bounds
 BEGIN
     PERFORM queen._require_whole_server(), queen._require_read_committed();
     -- A loop, so that the arrivals behind a large backlog are not read.

@@ -1,3 +1,4 @@
+-- Returns the number of arrivals that one move takes at most.
 CREATE OR REPLACE FUNCTION queen._max_moved() RETURNS integer
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT 1000
@@ -23,7 +24,7 @@ CREATE OR REPLACE FUNCTION queen._move_arrivals(p_queue_id uuid, p_wait boolean 
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_positions int8multirange := coalesce(p_positions, queen._possible_positions());
-    v_busy_keys text[] := '{}';
+    v_busy_keys text[] := '{}'; -- the keys whose partitions are unavailable; '' stands for the arrivals without a key
     v_arrivals queen.arrivals[];
     v_tids tid[];
     v_targets queen._arrival_target[];
@@ -32,7 +33,7 @@ DECLARE
     r_queue queen.queues;
 BEGIN
     moved := 0;
-    IF p_wait THEN
+    IF p_wait THEN -- wait for the rows here, so that the loop skips none of them
         PERFORM FROM unnest(v_positions) r (positions) CROSS JOIN LATERAL (
             SELECT FROM queen.arrivals x WHERE x.queue_id = p_queue_id AND x.position >= lower(r.positions) AND x.position < upper(r.positions)
             ORDER BY x.position FOR UPDATE) a
@@ -40,6 +41,7 @@ BEGIN
     END IF;
     -- A loop, because the arrivals of busy keys must not keep those behind them waiting.
     LOOP
+        -- 1. Lock the oldest arrivals.
         SELECT array_agg(taken.arrival), array_agg(taken.ctid) INTO v_arrivals, v_tids
         FROM (
             SELECT a.* FROM unnest(v_positions) r (positions) CROSS JOIN LATERAL (
@@ -53,12 +55,14 @@ BEGIN
         END IF;
         SELECT * INTO r_queue FROM queen.queues q WHERE q.id = p_queue_id;
         IF r_queue.id IS NULL OR r_queue.deleted_at IS NOT NULL THEN
-            PERFORM queen._drop_arrival_signals(v_arrivals);
+            PERFORM queen._drop_arrival_signals(v_arrivals); -- the arrivals themselves are deleted after the loop
             EXIT;
         END IF;
-        v_share_segment := r_queue.numbered_partitions > 0 OR cardinality(v_arrivals) <= p_wanted AND NOT EXISTS (
+        -- 2. Lock their partitions, and start again without the keys for which that fails. The arrivals share a segment in the case
+        -- that the header describes, and if the queue has become a Kafka topic.
+        v_share_segment := r_queue.numbered_partitions > 0 OR (cardinality(v_arrivals) <= p_wanted AND NOT EXISTS (
             SELECT FROM unnest(v_arrivals) a
-            WHERE a.key IS NOT NULL OR a.priority_base <> 0 OR a.enqueued_at < lower(queen._prompt_arrivals((SELECT clock_timestamp()))));
+            WHERE a.key IS NOT NULL OR a.priority_base <> 0 OR a.enqueued_at < lower(queen._prompt_arrivals((SELECT clock_timestamp())))));
         v_targets := queen._lock_targets(r_queue, v_arrivals, p_wait, p_keep_times => NOT v_share_segment);
         SELECT v_busy_keys || array_agg(coalesce(t.key, '')), count(*) > 0 INTO v_busy_keys, v_is_blocked
         FROM unnest(v_targets) t WHERE t.partition_tid IS NULL;
@@ -66,6 +70,7 @@ BEGIN
             RETURN;
         END IF;
         CONTINUE WHEN v_is_blocked;
+        -- 3. Append them.
         IF v_share_segment THEN
             PERFORM queen._append_arrivals(r_queue, v_arrivals, v_targets[1]);
         ELSE
@@ -117,7 +122,7 @@ CREATE OR REPLACE FUNCTION queen._move_for_pop(p_queue_id uuid, p_wanted integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_oldest record := queen._move_arrivals(p_queue_id, p_wanted => p_wanted);
-    v_may_have_low boolean;
+    v_may_have_low boolean; -- normal jobs are urgent only if there may be low ones
     v_urgent int8multirange;
 BEGIN
     IF r_oldest.moved < queen._max_moved() THEN
@@ -128,7 +133,8 @@ BEGIN
     FROM (
         SELECT backlog.position
         FROM (SELECT a.position, a.priority_base, a.key FROM queen._arrivals(p_queue_id, r_oldest.last_position) a LIMIT 100000) backlog
-        WHERE CASE WHEN p_key IS NULL THEN backlog.priority_base = 3000 OR backlog.priority_base = 0 AND v_may_have_low
+        -- priority_base is 3000 for high priority, and 0 for normal.
+        WHERE CASE WHEN p_key IS NULL THEN backlog.priority_base = 3000 OR (backlog.priority_base = 0 AND v_may_have_low)
             ELSE backlog.key = p_key END
         ORDER BY backlog.priority_base DESC, backlog.position LIMIT queen._max_moved()) urgent;
     RETURN r_oldest.partition_ids || (SELECT m.partition_ids FROM queen._move_arrivals(p_queue_id, p_positions => coalesce(v_urgent, '{}')) m);

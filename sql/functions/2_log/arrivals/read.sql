@@ -1,4 +1,8 @@
--- Every search for arrivals, except those for hidden ones, goes through the functions of this file. All but the last are inlined.
+-- These functions read arrivals without locking them. All but the last are inlined.
+--
+-- An arrival's position is 65,536 times the id of its transaction, plus the number of that transaction's earlier arrivals, so a range
+-- of positions is also a range of transactions. _possible_positions returns the ranges in which arrivals can still exist. Scanning only
+-- those avoids the index entries of the deleted rows; see bounds.sql.
 
 -- Returns the arrivals of a queue from a position on, in order.
 CREATE OR REPLACE FUNCTION queen._arrivals(p_queue_id uuid, p_from bigint DEFAULT 0) RETURNS SETOF queen.arrivals
@@ -58,7 +62,8 @@ LANGUAGE sql STABLE AS $$
     OFFSET 0
 $$;
 
--- Returns pending or canceled. The group NULL stands for the future readers of a queue.
+-- Returns pending or canceled. canceled_for lists the groups for which the job is canceled, and '' there stands for all groups.
+-- A NULL p_group stands for the future readers of the queue, which only '' concerns.
 CREATE OR REPLACE FUNCTION queen._arrival_state(r_arrival queen.arrivals, p_group text) RETURNS text
 LANGUAGE sql IMMUTABLE AS $$
     SELECT CASE WHEN r_arrival.canceled_for && array_remove(ARRAY['', p_group COLLATE "C"], NULL) THEN 'canceled' ELSE 'pending' END
@@ -79,6 +84,7 @@ $$;
 CREATE OR REPLACE FUNCTION queen._arrivals_since(p_queue_id uuid) RETURNS timestamptz
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
+    -- The first arrival is that of the lowest transaction id. No arrival with that id or a later one has a time before its began_at.
     IF p_queue_id IS NULL THEN
         RETURN (SELECT a.began_at FROM queen._all_arrivals() a LIMIT 1);
     END IF;

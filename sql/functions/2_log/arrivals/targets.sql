@@ -18,8 +18,10 @@ DECLARE
 BEGIN
     IF r_queue.numbered_partitions > 0 THEN -- the queue has become a topic since, which can have no other partitions
         v_keys := ARRAY[queen._spread_name(0)];
+        -- key, priority_base, jobs, since, partition_id, partition_tid
         v_targets := ARRAY[ROW(v_keys[1], 0, cardinality(p_arrivals), NULL, NULL, NULL)::queen._arrival_target];
     ELSE
+        -- The two NULLs are partition_id and partition_tid, which are set below.
         SELECT array_agg(ROW(g.key, g.priority_base, g.jobs, g.since, NULL, NULL)::queen._arrival_target ORDER BY g.first),
             array_agg(g.key) FILTER (WHERE g.key IS NOT NULL)
         INTO v_targets, v_keys
@@ -30,6 +32,7 @@ BEGIN
     IF v_keys IS NOT NULL THEN
         v_targets := queen._lock_keys(r_queue.id, v_targets, v_keys, p_wait);
     END IF;
+    -- Each target without a key takes a partition of its priority's pool.
     FOR i IN 1..cardinality(v_targets) LOOP
         r_target := v_targets[i];
         CONTINUE WHEN r_target.key IS NOT NULL;
@@ -42,7 +45,8 @@ BEGIN
     RETURN v_targets;
 END $$;
 
--- The part of _lock_targets for the targets that have one of p_keys.
+-- Creates and locks the partitions named p_keys, and returns p_targets with their ids and tids. Both stay NULL for a target without
+-- a key, and for one whose partition is unavailable.
 CREATE OR REPLACE FUNCTION queen._lock_keys(p_queue_id uuid, p_targets queen._arrival_target[], p_keys text[], p_wait boolean)
 RETURNS queen._arrival_target[]
 LANGUAGE plpgsql VOLATILE AS $$
@@ -54,7 +58,7 @@ BEGIN
     ELSIF v_missing <> '{}' THEN
         PERFORM queen._try_create_partitions(p_queue_id, v_missing);
     END IF;
-    IF p_wait THEN
+    IF p_wait THEN -- wait for the locks in id order, so that the last statement skips none
         PERFORM (SELECT true FROM queen.log_partitions p WHERE p.id = sorted.id FOR NO KEY UPDATE)
         FROM (SELECT n.id FROM unnest(p_keys) k (name), queen._named_partition(p_queue_id, k.name) n ORDER BY n.id OFFSET 0) sorted;
     END IF;
@@ -78,7 +82,7 @@ CREATE OR REPLACE FUNCTION queen._lock_free_partition(p_queue_id uuid, p_base in
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_number integer := p_base + queen._first_pooled();
-    v_is_full boolean := false;
+    v_is_full boolean := false; -- the pool cannot grow, so the last round ignores p_since
 BEGIN
     LOOP
         SELECT free.id, free.ctid INTO id, tid
@@ -89,6 +93,7 @@ BEGIN
         CROSS JOIN LATERAL (SELECT p.id, p.ctid FROM queen.log_partitions p WHERE p.id = candidate.id FOR NO KEY UPDATE SKIP LOCKED) free
         LIMIT 1;
         EXIT WHEN FOUND OR v_is_full;
+        -- None is free. Create the next one that is missing, and look again.
         SELECT missing.number INTO v_number FROM generate_series(v_number, p_base + queen._last_pooled()) missing (number)
         WHERE (SELECT true FROM queen._named_partition(p_queue_id, queen._spread_name(missing.number))) IS NULL LIMIT 1;
         v_is_full := NOT FOUND;

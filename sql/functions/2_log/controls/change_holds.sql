@@ -1,4 +1,8 @@
--- 2_log/limits/holds.sql describes holds. Whoever changes them has locked the queue row FOR NO KEY UPDATE, unless noted otherwise.
+-- A *hold* keeps a group from receiving messages until a given time; 2_log/limits/holds.sql enforces it. A group with any hold has a
+-- row in held_groups, whose held_until applies to all partitions and is NULL if only single ones have been held. Each of those has a
+-- row in held_partitions, and its cursor is *marked* with may_be_held, which tells a pop to look for that row.
+--
+-- Whoever changes holds has locked the queue row FOR NO KEY UPDATE, unless noted otherwise.
 
 -- Extends the hold on all partitions of a group to p_until, and returns its end. With NULL, it only records that a hold was set.
 CREATE OR REPLACE FUNCTION queen._hold_group(p_queue_id uuid, p_group text, p_until timestamptz) RETURNS timestamptz
@@ -59,7 +63,7 @@ BEGIN
         UPDATE queen.held_groups h
         SET held_until = CASE WHEN h.held_until > v_now THEN v_now ELSE h.held_until END, last_set_at = least(h.last_set_at, v_now)
         WHERE h.queue_id = p_queue_id AND queen._matches_group(h.consumer_group, p_group)
-        RETURNING h.consumer_group, v_now IN (h.held_until, h.last_set_at)
+        RETURNING h.consumer_group, v_now IN (h.held_until, h.last_set_at) -- true if this statement has lowered either time
     LOOP
         UPDATE queen.held_partitions h SET held_until = v_now
         WHERE h.queue_id = p_queue_id AND h.consumer_group = v_group AND h.held_until > v_now;
@@ -85,6 +89,7 @@ DECLARE
 BEGIN
     FOR r_group IN
         SELECT g.queue_id, g.consumer_group FROM queen.held_groups g
+        -- A group has work if its oldest hold on a partition is old enough. Without any, its own hold must be, or it must have none.
         WHERE coalesce((
             SELECT min(h.held_until) FROM queen.held_partitions h WHERE h.queue_id = g.queue_id AND h.consumer_group = g.consumer_group
         ), g.held_until, '-infinity') < v_before
@@ -97,6 +102,7 @@ BEGIN
         WHERE g.queue_id = r_group.queue_id AND g.consumer_group = r_group.consumer_group FOR UPDATE SKIP LOCKED;
         CONTINUE WHEN NOT FOUND;
         v_deleted := v_deleted + queen._forget_held_partitions(r_group.queue_id, r_group.consumer_group, v_before, p_max_rows - v_deleted);
+        -- The group's row goes last, when no recent hold is left.
         DELETE FROM queen.held_groups g
         WHERE g.queue_id = r_group.queue_id AND g.consumer_group = r_group.consumer_group AND (g.held_until >= v_before) IS NOT TRUE
           AND NOT EXISTS (SELECT FROM queen.held_partitions h WHERE h.queue_id = g.queue_id AND h.consumer_group = g.consumer_group);
@@ -124,6 +130,7 @@ DECLARE
         ORDER BY h.held_until LIMIT p_max_rows);
     v_deleted integer;
 BEGIN
+    -- Unmark the cursors that are not locked, and then delete the holds that have no marked cursor.
     UPDATE queen.log_consumers c SET may_be_held = NULL
     WHERE c.ctid = ANY (ARRAY(
         SELECT x.ctid FROM queen.log_consumers x WHERE x.partition_id = ANY (v_ids) AND x.consumer_group = p_group FOR UPDATE SKIP LOCKED));

@@ -25,6 +25,7 @@ BEGIN
         OR EXISTS (SELECT FROM queen.held_groups h WHERE h.queue_id = q.id)
     WHERE q.id = p_queue_id;
     PERFORM queen._record_queue_changes(ARRAY[p_queue_id]);
+    -- The first branch lists all groups, and the second only p_group.
     PERFORM queen._touch_group(p_queue_id, g.consumer_group)
     FROM (
         SELECT a.consumer_group FROM queen.group_activity a WHERE a.queue_id = p_queue_id AND p_group IS NULL
@@ -60,6 +61,7 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._delete_controls(p_queue_ids uuid[], p_group text) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
+    -- The queues whose task runs in this group and declares limits.
     v_limited_ids uuid[] := ARRAY(
         SELECT q.id FROM queen.queues q WHERE q.id = ANY (p_queue_ids) AND (
             SELECT queen._definition_group(d.definition) = p_group AND d.definition ?| queen._definition_limits()
@@ -67,6 +69,7 @@ DECLARE
 BEGIN
     DELETE FROM queen.partition_controls l
     WHERE l.queue_id = ANY (p_queue_ids) AND l.queue_id <> ALL (v_limited_ids) AND l.consumer_group = p_group;
+    -- The row with four NULLs has no pause and no limits, so _store_controls deletes the stored one.
     PERFORM queen._store_controls(c, CASE WHEN c.queue_id = ANY (v_limited_ids) THEN queen._merge_controls(c, '{"paused": false}')
             ELSE ROW(c.queue_id, p_group, NULL, NULL, NULL, NULL)::queen.group_controls END),
         queen._record_queue_changes(ARRAY[c.queue_id])

@@ -31,6 +31,7 @@ BEGIN
         PERFORM queen._raise('QN400', format('delayMs must be from 0 to %s', c_max_delay_ms), 'delayMs');
     END IF;
     v_until := clock_timestamp() + p_delay_ms * interval '1 ms';
+    -- v_queue_id stays NULL unless the partition is the tenant's and the lease is live.
     SELECT o.queue_id INTO v_queue_id FROM queen._owner(p_partition_id) o
     WHERE o.tenant_id = v_tenant AND EXISTS (
         SELECT FROM queen._held_lease(p_lease_id, p_partition_id, v_group) l WHERE l.expires_at > clock_timestamp());

@@ -34,12 +34,13 @@ BEGIN
     IF p_value <> 'null' THEN
         PERFORM queen._check_members(p_value, p_field, p_field || '.', '{messages,perSeconds}', '{}');
         messages := queen._limit_value(p_value -> 'messages', p_field || '.messages', 1000000000);
-        seconds := queen._limit_value(p_value -> 'perSeconds', p_field || '.perSeconds', 31536000);
+        seconds := queen._limit_value(p_value -> 'perSeconds', p_field || '.perSeconds', 31536000); -- a year
     END IF;
 END $$;
 
 -- Raises QN400 unless a value is an object whose members are all in p_names or p_ignored. Ignoring a misspelled limit
 -- would leave the group unlimited.
+-- An error names the object as p_field, and a member with p_prefix before it.
 CREATE OR REPLACE FUNCTION queen._check_members(
     p_value jsonb,
     p_field text,

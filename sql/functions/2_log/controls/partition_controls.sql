@@ -29,8 +29,8 @@ END $$;
  * partitionRate keeps the tokens. Call _store_controls afterwards.
  *
  * Locks:     the cursors with open leases if partitionConcurrency is added; those that it clears, SKIP LOCKED.
- * Bounds:    the group's cursors in its _searched_partitions. The others keep the state of a removed limit, which is
- *            then ignored, even if the limit is added again.
+ * Bounds:    the group's cursors in the partitions in which it may have pending messages. The others keep the state of a removed
+ *            limit, which is then ignored, even if the limit is added again.
  */
 CREATE OR REPLACE FUNCTION queen._store_partition_controls(r_old queen.partition_controls, r_new queen.partition_controls)
 RETURNS void
@@ -40,8 +40,9 @@ DECLARE
 BEGIN
     DELETE FROM queen.partition_controls l WHERE l.queue_id = r_new.queue_id AND l.consumer_group = r_new.consumer_group;
     INSERT INTO queen.partition_controls SELECT r_new.* WHERE num_nonnulls(r_new.concurrency, r_new.rate_messages) > 0;
-    IF r_old.concurrency IS NOT NULL AND r_new.concurrency IS NULL
-       OR r_old.rate_messages IS NOT NULL AND r_new.rate_messages IS NULL THEN
+    -- If a limit is removed, clear its state in the cursors: counted_leases for concurrency, and the token bucket for a rate.
+    IF (r_old.concurrency IS NOT NULL AND r_new.concurrency IS NULL)
+       OR (r_old.rate_messages IS NOT NULL AND r_new.rate_messages IS NULL) THEN
         UPDATE queen.log_consumers c
         SET counted_leases = CASE WHEN r_new.concurrency IS NOT NULL THEN c.counted_leases END,
             rate_tokens = CASE WHEN r_new.rate_messages IS NOT NULL THEN c.rate_tokens END,
@@ -52,6 +53,7 @@ BEGIN
               AND x.partition_id = ANY ((SELECT queen._searched_partitions(r_new.queue_id, r_new.consumer_group))::uuid[])
             FOR UPDATE SKIP LOCKED));
     END IF;
+    -- If partitionConcurrency is added, record the running leases in each cursor.
     FOR v_id IN
         SELECT c.partition_id FROM queen.log_consumers c
         WHERE r_old.concurrency IS NULL AND r_new.concurrency IS NOT NULL AND c.consumer_group = r_new.consumer_group

@@ -61,7 +61,8 @@ BEGIN
     PERFORM queen._require_no_kafka_consumers(p_queue_id, p_group, p_controls);
 END $$;
 
--- Writes the controls of a group, and adapts its bucket and slots to them.
+-- Writes the controls of a group, and adapts its bucket and slots to them. The bucket has the tokens of rateLimit, one for each message
+-- that may be delivered. A slot is a row of group_slots, and records one lease under maxConcurrency.
 CREATE OR REPLACE FUNCTION queen._store_controls(r_old queen.group_controls, r_new queen.group_controls) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -83,7 +84,7 @@ BEGIN
             SET tokens = excluded.tokens, counted_at = excluded.counted_at;
         END IF;
     END IF;
-    IF (r_old.max_concurrency IS NULL) <> (r_new.max_concurrency IS NULL) THEN
+    IF (r_old.max_concurrency IS NULL) <> (r_new.max_concurrency IS NULL) THEN -- the limit is added or removed
         DELETE FROM queen.group_slots s WHERE s.queue_id = r_new.queue_id AND s.consumer_group = r_new.consumer_group;
         -- Leases that are already running count against a new limit.
         INSERT INTO queen.group_slots (queue_id, consumer_group, slot, partition_id, lease_id, leased_at)
@@ -93,7 +94,7 @@ BEGIN
             SELECT * FROM queen.log_consumers x WHERE x.partition_id = p.id AND x.consumer_group = r_new.consumer_group OFFSET 0
         ) c
         CROSS JOIN LATERAL (
-            SELECT c.worker_id WHERE c.lease_expires_at > clock_timestamp()
+            SELECT c.worker_id WHERE c.lease_expires_at > clock_timestamp() -- the id of the cursor's own lease
             UNION
             SELECT m.lease_id FROM queen.log_open_messages m
             WHERE m.partition_id = p.id AND m.consumer_group = c.consumer_group AND c.next_due IS NOT NULL
@@ -102,6 +103,7 @@ BEGIN
         WHERE r_new.max_concurrency IS NOT NULL AND l.lease_id IS NOT NULL;
     END IF;
     DELETE FROM queen.group_controls c WHERE c.queue_id = r_new.queue_id AND c.consumer_group = r_new.consumer_group;
+    -- The group has a row only if it is paused or has any limit, including those in each partition.
     INSERT INTO queen.group_controls
     SELECT r_new.* WHERE num_nonnulls(r_new.paused_at, r_new.max_concurrency, r_new.rate_messages) > 0 OR EXISTS (
         SELECT FROM queen.partition_controls l WHERE l.queue_id = r_new.queue_id AND l.consumer_group = r_new.consumer_group);

@@ -1,6 +1,9 @@
 -- No index finds the leases or the failing messages, because every pop and ack would have to maintain it. The reports
 -- about them filter the cursors of the unfinished ranges instead. That is cheap enough to stay exact far beyond the size
 -- at which counts become approximate. In a still larger queue they read a part, and say so.
+--
+-- ranges.sql defines ranges of partitions, and when one is finished or current. By default, _max_scanned_partitions is 5,000,000 and
+-- _max_listed_partitions is 500,000.
 
 /*
  * Returns the counted queues with more than _max_scanned_partitions in unfinished ranges: p_queue_id if it is one, or all.
@@ -16,7 +19,7 @@ BEGIN
         AND coalesce(p_queue_id, 'ffffffff-ffff-ffff-ffff-ffffffffffff') AND NOT r.finished
     GROUP BY r.queue_id
     HAVING CASE WHEN sum((r.counts -> 'partitions')::bigint) > queen._max_scanned_partitions()
-        THEN (SELECT true FROM queen.stats s WHERE s.queue_id = r.queue_id) END;
+        THEN (SELECT true FROM queen.stats s WHERE s.queue_id = r.queue_id) END; -- the queue has been counted
 END $$;
 
 /*
@@ -39,6 +42,7 @@ BEGIN
         SELECT r.first_id, r.next_id, sum(r.partitions) OVER (ORDER BY r.leases > 0 DESC, r.place) - r.partitions AS preceding
         FROM queen._ranked_ranges(p_queue_id, p_group, queen._current_ranges(p_queue_id)) r
     ) x
+    -- preceding is the number of partitions in the ranges that come before this one.
     WHERE x.preceding < queen._max_listed_partitions();
 END $$;
 
@@ -74,7 +78,7 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._queues_beyond_scan() RETURNS uuid[]
 LANGUAGE sql STABLE AS $$
     SELECT ARRAY(SELECT s.queue_id FROM queen.stats s
-        WHERE s.stat_type = 'queue' AND s.child_count > (SELECT queen._max_scanned_partitions()))
+        WHERE s.stat_type = 'queue' AND s.child_count > (SELECT queen._max_scanned_partitions())) -- its partitions
 $$;
 
 /*

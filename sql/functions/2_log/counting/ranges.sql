@@ -10,6 +10,10 @@
 --
 -- A finished range misses a pop that finds nothing but creates a cursor. It shows in the group's number of cursors when
 -- _refresh_ranges reaches the range in its rotation, which also corrects the counts after a manual edit.
+--
+-- A row of counted_ranges covers the ids from its first_id up to that of the next row. counts is a JSON object with its totals, such
+-- as partitions and dead (dead letters). groups is a JSON array with the counts of each group, in the form of group_stats.
+-- subscriptions and row_versions are the results of _hash_subscriptions and _hash_row_versions at its last count.
 
 CREATE OR REPLACE FUNCTION queen._has_ranges(p_queue_id uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
@@ -35,13 +39,14 @@ DECLARE
     v_first_ids uuid[] := ARRAY(
         SELECT r.first_id FROM queen.counted_ranges r WHERE r.queue_id = p_queue_id ORDER BY r.first_id);
     v_subscriptions bigint := queen._hash_subscriptions(p_queue_id);
-    -- A NULL element stands for all partitions.
+    -- The partitions in which a seek or a similar change has moved cursors. A NULL element stands for all partitions.
     v_sought uuid[] := ARRAY(
         SELECT DISTINCT x.partition_id FROM queen.queues q
         JOIN queen.queue_changes x ON x.tenant_id = q.tenant_id AND x.queue = q.name
         WHERE q.id = p_queue_id AND x.changed_at >= p_since);
     v_lost_dead_letters boolean := EXISTS (SELECT FROM queen.dead_letter_changes c WHERE c.queue_id = p_queue_id);
     -- An active group without a subscription can start to read any partition in which it has no cursor.
+    -- A subscription to the whole queue has '' as partition_name, namespace and task.
     v_unsubscribed text[] := ARRAY(
         SELECT a.consumer_group FROM queen.group_activity a WHERE a.queue_id = p_queue_id AND a.last_active_at >= p_since
         EXCEPT
@@ -52,7 +57,8 @@ BEGIN
         OR array_position(v_sought, NULL) IS NOT NULL OR queen._has_unrecorded_deletion(p_since) THEN
         RETURN v_first_ids;
     END IF;
-    -- The orders make the planner use the indexes of the times.
+    -- First the ranges of the partitions with a push, a deletion, a new dead letter or a seek. width_bucket finds the range of an id
+    -- by binary search. The orders make the planner use the indexes of the times.
     RETURN ARRAY(
         SELECT v_first_ids[width_bucket(c.id, v_first_ids)]
         FROM (
@@ -70,12 +76,15 @@ BEGIN
             SELECT unnest(v_sought)
         ) c
         UNION
+        -- Then the ranges that a change to the whole queue concerns.
         SELECT r.first_id FROM queen.counted_ranges r
         WHERE r.queue_id = p_queue_id
-          AND (r.subscriptions <> v_subscriptions OR v_lost_dead_letters AND r.counts -> 'dead' > '0'
-              OR v_unsubscribed <> '{}' AND NOT r.groups @> (
+          AND (r.subscriptions <> v_subscriptions
+              OR (v_lost_dead_letters AND r.counts -> 'dead' > '0')
+              -- One of those groups did not have a cursor in every partition of the range.
+              OR (v_unsubscribed <> '{}' AND NOT r.groups @> (
                   SELECT jsonb_agg(jsonb_build_object('consumer_group', g, 'partitions', r.counts -> 'partitions'))
-                  FROM unnest(v_unsubscribed) g)));
+                  FROM unnest(v_unsubscribed) g))));
 END $$;
 
 /*
@@ -90,15 +99,16 @@ CREATE OR REPLACE FUNCTION queen._ranges(p_queue_id uuid)
 RETURNS TABLE (stored queen.counted_ranges, next_id uuid, is_current boolean)
 LANGUAGE plpgsql STABLE ROWS 10 AS $$
 DECLARE
+    -- The changes since the last refresh. All ranges count as changed if there has been none, or if the clock has stepped back.
     v_changed uuid[] := queen._changed_ranges(p_queue_id, (
         SELECT CASE WHEN p.started_at <= clock_timestamp() THEN p.scanned_to ELSE '-infinity' END
         FROM queen._maintenance_position('stats_refresh', p_queue_id => NULL) p));
 BEGIN
     RETURN QUERY
     SELECT CASE WHEN r.row_versions IS NOT NULL AND r.first_id IN (SELECT unnest(v_changed))
-            THEN jsonb_populate_record(r, '{"row_versions": null}') ELSE r END,
-        lead(r.first_id, 1, 'ffffffff-ffff-ffff-ffff-ffffffffffff') OVER (ORDER BY r.first_id),
-        r.finished AND r.first_id NOT IN (SELECT unnest(v_changed))
+            THEN jsonb_populate_record(r, '{"row_versions": null}') ELSE r END, -- stored, without the hash if the range has changed
+        lead(r.first_id, 1, 'ffffffff-ffff-ffff-ffff-ffffffffffff') OVER (ORDER BY r.first_id), -- next_id
+        r.finished AND r.first_id NOT IN (SELECT unnest(v_changed)) -- is_current
     FROM queen.counted_ranges r WHERE r.queue_id = p_queue_id;
 END $$;
 
@@ -148,6 +158,7 @@ CREATE OR REPLACE FUNCTION queen._unfinished_partitions(p_queue_id uuid, p_group
 RETURNS SETOF queen.partition_head
 LANGUAGE plpgsql STABLE ROWS 100 AS $$
 BEGIN
+    -- A subscribed group reads every partition, even those in which it has no cursor.
     IF NOT queen._has_ranges(p_queue_id)
         OR (CASE WHEN p_group IS NOT NULL THEN queen._subscribed_groups(p_queue_id, p_group) <> '{}' END) THEN
         RETURN QUERY SELECT h.* FROM queen.partition_head h WHERE h.queue_id = p_queue_id;

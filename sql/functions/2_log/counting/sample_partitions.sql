@@ -15,6 +15,8 @@ BEGIN
     SELECT o.first_id, o.next_id, o.partitions, o.pending, o.leases, row_number() OVER (ORDER BY o.is_stuck DESC, o.turn, o.first_id)
     FROM (
         SELECT r.first_id, r.next_id, r.partitions, s.pending, s.leases, s.is_stuck,
+            -- Each range is ranked both by its oldest pending message and by being new. Taking the lower rank alternates between the
+            -- two.
             least(row_number() OVER (ORDER BY s.oldest_at, r.first_id), row_number() OVER (ORDER BY r.first_id DESC)) AS turn
         FROM (
             SELECT x.first_id, x.groups, coalesce((x.counts -> 'partitions')::bigint, x.size) AS partitions,

@@ -26,11 +26,14 @@ DECLARE
 BEGIN
     RETURN QUERY
     WITH counted AS MATERIALIZED (
+        -- The queues that had pending messages. child_count is their number of partitions at the last refresh.
         SELECT s.queue_id, s.child_count, queen._count_written(s.queue_id, s.last_computed_at) AS written
         FROM unnest(p_queue_ids) q (id)
         CROSS JOIN LATERAL (SELECT * FROM queen.stats x WHERE x.stat_type = 'queue' AND x.stat_key = q.id::text OFFSET 0) s
         WHERE s.pending_messages > 0
     ), sized AS MATERIALIZED (
+        -- The partitions that an exact count of each would read: those of the ranges that are not current. All partitions are assumed
+        -- if it has no ranges, or is over the limit anyway. The WHERE clause skips this if all queues fit together.
         SELECT c.queue_id, greatest(c.written, CASE
             WHEN NOT queen._has_ranges(c.queue_id) OR c.written > v_max OR v_max < (
                 SELECT sum((x.counts -> 'partitions')::bigint) FROM queen.counted_ranges x WHERE x.queue_id = c.queue_id AND NOT x.finished)
@@ -40,6 +43,7 @@ BEGIN
         FROM counted c
         WHERE (SELECT sum(x.child_count + x.written) FROM counted x) > v_max
     )
+    -- Add up the queues from the smallest, and return those beyond the limit.
     SELECT x.queue_id
     FROM (SELECT z.queue_id, sum(z.partitions) OVER (ORDER BY z.partitions, z.queue_id) AS up_to_here FROM sized z) x
     WHERE x.up_to_here > v_max;
@@ -58,8 +62,11 @@ BEGIN
     SELECT g.* FROM queen.group_stats g
     WHERE g.queue_id = p_queue_id AND (NOT g.registered OR queen._subscribed_groups(p_queue_id, g.consumer_group) <> '{}')
     UNION ALL
-    SELECT p_queue_id, m.consumer_group, true, 0::bigint, coalesce(least(s.child_count, s.total_messages), 0)::bigint,
-        coalesce(s.total_messages, 0)::bigint, NULL::timestamptz, 0::bigint, 0::bigint, 0::bigint, 0::double precision
+    -- The subscriptions to the whole queue that have no stored counts yet.
+    SELECT p_queue_id, m.consumer_group, true AS registered, 0::bigint AS partitions,
+        coalesce(least(s.child_count, s.total_messages), 0)::bigint AS lagging_partitions,
+        coalesce(s.total_messages, 0)::bigint AS lag, NULL::timestamptz AS oldest_pending_at, 0::bigint AS stuck_partitions,
+        0::bigint AS leases, 0::bigint AS consumed, 0::double precision AS consumed_per_second
     FROM queen.consumer_groups_metadata m
     LEFT JOIN queen.stats s ON s.queue_id = p_queue_id AND m.subscription_mode <> 'new'
     WHERE m.queue_id = p_queue_id AND m.partition_name = '' AND m.namespace = '' AND m.task = ''
@@ -81,7 +88,7 @@ DECLARE
     r_queue queen.stats := (SELECT s FROM queen.stats s WHERE s.queue_id = p_queue_id);
     r_group queen.group_stats := (
         SELECT g FROM queen._stored_groups(p_queue_id) g WHERE queen._matches_group(g.consumer_group, p_group)
-        ORDER BY g.consumer_group = '__QUEUE_MODE__', g.lagging_partitions DESC LIMIT 1);
+        ORDER BY g.consumer_group = '__QUEUE_MODE__', g.lagging_partitions DESC LIMIT 1); -- named groups before queue mode
 BEGIN
     pending := CASE WHEN p_group IS NULL THEN r_queue.pending_messages ELSE coalesce(r_group.lag, r_queue.total_messages) END;
     processing := CASE WHEN p_group IS NULL OR r_group.leases > 0 THEN least(r_queue.processing_messages, pending) ELSE 0 END;

@@ -3,6 +3,8 @@
  * the time and name of the last partition returned. Times are in microseconds. The checksum detects truncated or
  * edited cursors. A cursor's safe time can only lower that of the response.
  *
+ * For example: t|CHECKSUM|QUEUE_ID|1767225595000000|1767225600000000|orders-7. safe_time.sql defines the safe time.
+ *
  * Bounds:    400 characters.
  */
 CREATE OR REPLACE FUNCTION queen._changed_cursor(
@@ -30,6 +32,7 @@ LANGUAGE plpgsql IMMUTABLE PARALLEL SAFE AS $$
 DECLARE
     v_part text[];
 BEGIN
+    -- The groups are 1 mode, 2 checksum, 3 all of the rest, 4 queue id, 5 safe time, 6 time and 7 name.
     v_part := CASE WHEN char_length(p_cursor) <= 400 THEN
         regexp_match(p_cursor, E'^([nt])\\|([0-9a-f]{8})\\|(([0-9a-f-]{36})\\|(\\d{1,16})\\|(\\d{1,16})\\|(.*))$') END;
     IF v_part[2] = left(md5(v_part[1] || v_part[3]), 8) THEN

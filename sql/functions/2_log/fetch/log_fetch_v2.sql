@@ -2,6 +2,9 @@
  * Reads messages by offset. For each entry, returns the log bounds and then segment slices in offset order. A
  * partition that was never written is an empty log.
  *
+ * An *entry* is one element of the four arrays. A *slice* is the part of a segment from the wanted offset on. high_watermark is the
+ * offset after the head, as in Kafka. A size *as stored* is after compression, and one *as returned* is before it.
+ *
  * Isolation: any; STABLE, so bounds and messages come from one snapshot.
  * Bounds:    1024 entries. Per entry, 10000 frames and p_max_bytes of stored payload (default 1 MiB, at most 8 MiB).
  *            Per call, 64 MiB as stored and 64 MiB as returned. Only the first segment of a call may exceed the byte
@@ -26,17 +29,18 @@ DECLARE
     r_slice queen.slice_row;
     r_out queen.fetch_row_v2;
     v_partition text;
-    v_max integer;
-    v_left integer;
-    v_stored bigint;
-    v_entry bigint;
-    v_call bigint := 0;
-    v_response_bytes bigint := 0;
+    v_max integer; -- the entry's limit of stored bytes
+    v_left integer; -- the frames that the entry may still return
+    v_stored bigint; -- the stored bytes of one segment
+    v_entry bigint; -- those of the entry so far
+    v_call bigint := 0; -- those of the call so far
+    v_response_bytes bigint := 0; -- an estimate, with 150 bytes for the other fields of each message
 BEGIN
     PERFORM queen._check_fetch(p_queues, p_partitions, p_offsets, p_max_bytes);
     -- Loops, because the remaining limits depend on the segments already read.
     FOR v_i IN 1 .. coalesce(cardinality(p_queues), 0)
     LOOP
+        -- 1. Return the bounds of the log, or the entry's error.
         v_partition := coalesce(p_partitions[v_i], 'Default');
         SELECT q.id AS queue_id, h.id, h.log_start, h.head_offset,
                q.spread_partitions + q.numbered_partitions > 0 OR NOT q.ordered AS is_spread
@@ -50,6 +54,7 @@ BEGIN
         END IF;
         r_out := queen._fetch_bounds(v_i - 1, r_head.queue_id IS NOT NULL, r_head.log_start, r_head.head_offset,
             p_offsets[v_i]);
+        -- A missing queue or offset may only not have reached this standby yet.
         IF (CASE WHEN r_head.queue_id IS NULL THEN queen._may_exist_elsewhere(queen._tenant(p_tenant_id), p_queues[v_i])
             WHEN p_offsets[v_i] > r_out.high_watermark THEN queen._may_exist_elsewhere(queen._tenant(p_tenant_id),
                 p_queues[v_i], v_partition, p_offsets[v_i]) END) THEN
@@ -57,6 +62,7 @@ BEGIN
         END IF;
         RETURN NEXT r_out;
         CONTINUE WHEN r_out.error IS NOT NULL OR r_out.high_watermark = p_offsets[v_i];
+        -- 2. Return slices from the segment that covers the offset on, until a limit is reached.
         v_max := least(greatest(coalesce(p_max_bytes[v_i], 1048576), 1), 8388608);
         v_left := 10000;
         v_entry := 0;
@@ -73,6 +79,7 @@ BEGIN
             EXIT WHEN v_left = 0;
             CONTINUE WHEN r_seg.end_offset < p_offsets[v_i];
             v_stored := pg_column_size(r_seg.payloads) + coalesce(pg_column_size(r_seg.headers), 0);
+            -- The first segment of a call is always returned. 67108864 is 64 MiB.
             EXIT WHEN v_response_bytes > 0 AND (v_entry + v_stored > v_max OR v_call + v_stored > 67108864
                 OR v_response_bytes + r_seg.bytes + 150 * r_seg.frames > 67108864);
             r_slice := queen._slice(r_seg, p_offsets[v_i], v_left);
@@ -93,6 +100,7 @@ BEGIN
             IF r_seg.message_ids IS NULL THEN
                 RETURN NEXT r_out;
             ELSE
+                -- The result has no column for stored message ids, so each such message gets a slice of its own.
                 RETURN QUERY
                 SELECT r_out.entry, r_out.high_watermark, r_out.log_start, r_out.error, s.created_at, s.id_base,
                        s.segment_base, s.first_offset, s.payloads, s.transaction_ids, s.offsets, s.keys, s.headers
@@ -106,7 +114,8 @@ COMMENT ON FUNCTION queen.log_fetch_v2(text[], text[], bigint[], integer[], uuid
 'for each entry has the bounds of its log. A NULL partition means Default, and is an error if the queue is '
 'unordered or has spreadPartitions or numberedPartitions. From psql, read_v2 is more convenient.';
 
--- Builds the first row of an entry: the log bounds and the error, if any.
+-- Builds the first row of an entry: the log bounds and the error, if any. p_known is false for an unknown queue. The columns of a slice
+-- get placeholders, because callers read them as not null.
 CREATE OR REPLACE FUNCTION queen._fetch_bounds(
     p_entry integer,
     p_known boolean,
@@ -158,6 +167,7 @@ BEGIN
         OR cardinality(p_max_bytes) <> v_entries THEN
         PERFORM queen._raise('QN400', 'every array must have one element an entry', 'entries');
     END IF;
+    -- Find the first invalid entry, and raise the error for its first invalid field.
     FOR r_entry IN
         SELECT e.* FROM unnest(p_queues, array_replace(p_partitions, NULL, 'Default'), p_offsets)
             e (queue, part, "offset")

@@ -2,6 +2,9 @@
  * Returns a page of partitions for each queue: all in name order, or those written since a given time. Callers need
  * no overlap between polls: last_write_at can lag the newest write by 1 s, and this function widens p_sinces by 2 s.
  *
+ * An *entry* is one element of the four arrays: a queue, a time or NULL for all partitions, the cursor of the previous page, and a
+ * limit. The *safe time* is one before which no further message can appear; see safe_time.sql.
+ *
  * The function must stay VOLATILE and must not read a table before _safe_time. The pages need a snapshot taken after
  * the safe time is computed; otherwise a transaction could be missing from both the session activity and the pages.
  *
@@ -27,12 +30,13 @@ DECLARE
     v_queue_id uuid;
     v_safe_time timestamptz;
     v_from timestamptz;
-    v_after text;
+    v_after text; -- the name of the previous page's last partition
     v_limit integer;
-    v_next_safe timestamptz;
+    v_next_safe timestamptz; -- for the next cursor, which keeps the safe time of the first page
 BEGIN
     PERFORM queen._require_read_committed();
     PERFORM queen._check_changed(p_queues, p_sinces, p_afters, p_limits);
+    -- The first row has the entry -1, and only reports the safe time. If that is unknown, the earliest of p_sinces takes its place.
     r_out.entry := -1;
     SELECT w.safe_time, w.degraded, w.held_by
     INTO v_safe_time, r_out.safe_time_degraded, r_out.safe_time_held_by
@@ -63,13 +67,13 @@ BEGIN
         v_limit := least(greatest(coalesce(p_limits[v_i], 1000), 1), 1000);
         v_next_safe := least(v_safe_time, r_cursor.safe_time);
         v_after := r_cursor.name;
-        IF p_sinces[v_i] IS NULL THEN
+        IF p_sinces[v_i] IS NULL THEN -- a page by name (cursor mode n)
             RETURN QUERY
             SELECT v_i - 1, r_out.safe_time, r_out.safe_time_degraded, r_out.safe_time_held_by, h.name,
                    h.head_offset, h.log_start, queen._last_write(h.last_write_at, h.head_stamp),
                    CASE WHEN row_number() OVER () = v_limit
-                       THEN queen._changed_cursor('n', v_queue_id, v_next_safe, p_at => NULL, p_name => h.name) END,
-                   NULL::text
+                       THEN queen._changed_cursor('n', v_queue_id, v_next_safe, p_at => NULL, p_name => h.name) END AS next,
+                   NULL::text AS error
             FROM (
                 SELECT p.name, p.head_offset, p.log_start, p.last_write_at, p.head_stamp FROM queen.partition_head p
                 WHERE p.queue_id = v_queue_id AND p.name >= coalesce(v_after, '') AND p.name IS DISTINCT FROM v_after
@@ -78,6 +82,7 @@ BEGIN
             ) h;
             CONTINUE;
         END IF;
+        -- A page by time (cursor mode t). A cursor from before the start of the range is ignored.
         v_from := p_sinces[v_i] - interval '2 seconds';
         IF r_cursor.at < v_from THEN
             v_after := NULL;
@@ -86,8 +91,8 @@ BEGIN
         SELECT v_i - 1, r_out.safe_time, r_out.safe_time_degraded, r_out.safe_time_held_by, h.name,
                h.head_offset, h.log_start, queen._last_write(h.last_write_at, h.head_stamp),
                CASE WHEN row_number() OVER () = v_limit
-                   THEN queen._changed_cursor('t', v_queue_id, v_next_safe, h.last_write_at, h.name) END,
-               NULL::text
+                   THEN queen._changed_cursor('t', v_queue_id, v_next_safe, h.last_write_at, h.name) END AS next,
+               NULL::text AS error
         FROM (
             SELECT p.name, p.head_offset, p.log_start, p.last_write_at, p.head_stamp
             FROM (

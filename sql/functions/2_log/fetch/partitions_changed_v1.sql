@@ -32,7 +32,7 @@ BEGIN
         END IF;
         r_out := (r_row.name, r_row.last_offset, r_row.log_start, r_row.last_write_at, r_row.next, r_row.safe_time,
             r_row.safe_time_degraded, r_row.safe_time_held_by);
-        CONTINUE WHEN r_row.name IS NULL;
+        CONTINUE WHEN r_row.name IS NULL; -- the first row, which only has the safe time
         v_rows := v_rows + 1;
         RETURN NEXT r_out;
     END LOOP;

@@ -11,6 +11,9 @@
  * The order of reads matters: clock, session activity, prepared transactions, arrivals. A transaction that is prepared or
  * committed in between appears in one of these lists; one in none is already in the log or has not started.
  *
+ * degraded reports that some transactions may not be visible. held_by says in words what keeps the result more than five seconds
+ * behind the present, and is otherwise NULL.
+ *
  * Isolation: READ COMMITTED: a later statement must see what committed before the activity was read.
  * Bounds:    one scan of the sessions and of at most a day of clock marks.
  */
@@ -31,6 +34,8 @@ BEGIN
     PERFORM pg_stat_clear_snapshot(); -- activity is otherwise cached from the transaction's first read
     -- usesysid is NULL only for autovacuum. A walsender decodes with an old xact_start and has a transaction id only
     -- if it writes.
+    -- hidden is true if the start of any session's transaction may be unknown: its columns are NULL for lack of privileges, or
+    -- track_activities is off (the state disabled).
     SELECT a.pid, a.state, a.xact_start, bool_or(
                a.backend_type IS NULL OR a.state = 'disabled' OR (a.xact_start IS NULL AND a.backend_xid IS NOT NULL)
            ) OVER () AS hidden

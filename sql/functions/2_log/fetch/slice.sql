@@ -9,6 +9,7 @@ DECLARE
     v_low integer := queen._frames_up_to(r_seg.base_offset, r_seg.offsets, p_from - 1) + 1;
     v_high integer := queen._frames_up_to(r_seg.base_offset, r_seg.offsets, r_seg.end_offset);
 BEGIN
+    -- End at the last wanted frame. A NULL payload is a lost message, which does not count; only a manual edit causes one.
     IF v_high - v_low >= p_limit THEN
         v_high := coalesce((
             SELECT u.i FROM unnest(r_seg.payloads) WITH ORDINALITY u (payload, i)
@@ -24,6 +25,7 @@ BEGIN
     r_slice.message_ids := r_seg.message_ids;
     r_slice.first_offset := coalesce(r_seg.offsets[v_low], r_seg.base_offset + v_low - 1);
     r_slice.last_offset := coalesce(r_seg.offsets[v_high], r_seg.base_offset + v_high - 1);
+    -- If the offsets do not match the number of frames, the segment is damaged, and all of its messages count as lost.
     r_slice.payloads := CASE WHEN cardinality(r_seg.offsets) <> r_seg.frames THEN '{}'
         ELSE r_seg.payloads[v_low : v_high] END;
     r_slice.transaction_ids := r_seg.transaction_ids[v_low : v_high];

@@ -1,5 +1,5 @@
 /*
- * Runs one step of a seek or deletion; see resets.sql.
+ * Runs one step of a seek or deletion; see resets.sql. p_result is the JSON result of the previous call, whose count it increases.
  *
  * Locks:     the group's advisory locks on the queue, and the queue row; then the step's cursors and their open messages. Waits
  *            up to 5 s for each.
@@ -14,6 +14,7 @@ DECLARE
     v_timeout text := queen._limit_lock_wait();
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_group text := p_result ->> 'consumerGroup';
+    -- The member that has the count. Only the result of a seek has seekToEnd.
     v_member text := CASE WHEN p_result -> 'seekToEnd' IS NULL THEN 'deletedPartitions' ELSE 'partitionsUpdated' END;
     v_queue_id uuid;
     v_count bigint;
@@ -24,7 +25,7 @@ BEGIN
         PERFORM queen._raise('QN400', 'p_result must be the result of a seek of a queue or of a deletion', 'p_result');
     END IF;
     v_count := p_result ->> v_member;
-    -- The last step of a seek skips nothing, so the number from before it is complete.
+    -- since is NULL for a deletion. The last step of a seek skips nothing, so the number from before it is complete.
     SELECT r.queue_id, CASE WHEN r.since IS NOT NULL THEN r.skipped END INTO v_queue_id, v_skipped FROM queen.group_resets r
     WHERE r.consumer_group = v_group AND (
         SELECT q.tenant_id = v_tenant AND q.deleted_at IS NULL AND q.name = coalesce(p_result ->> 'queueName', q.name)
@@ -35,7 +36,7 @@ BEGIN
         UPDATE queen.group_resets r SET continued_at = clock_timestamp()
         WHERE r.queue_id = v_queue_id AND r.consumer_group = v_group;
     ELSIF v_member = 'partitionsUpdated' THEN
-        v_count := greatest(v_count, 1); -- as in _seek_partitions
+        v_count := greatest(v_count, 1); -- a program may take 0 to mean that no partition matches
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN p_result::jsonb - 'inProgress' || jsonb_strip_nulls(jsonb_build_object(

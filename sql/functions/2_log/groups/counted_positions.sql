@@ -14,7 +14,7 @@ LANGUAGE sql STABLE AS $$
     SELECT g.consumer_group, g.committed, g.finished_to, g.next_due
     FROM queen._read_positions(p_partition_id, p_queue_id) g
     WHERE p_group IS NULL OR g.consumer_group = p_group COLLATE "C"
-    ORDER BY g.consumer_group = '__QUEUE_MODE__'
+    ORDER BY g.consumer_group = '__QUEUE_MODE__' -- all named groups tie for first place, and queue mode follows them
     FETCH FIRST ROW WITH TIES
 $$;
 
@@ -24,6 +24,6 @@ CREATE OR REPLACE FUNCTION queen._subscribed_groups(p_queue_id uuid, p_group tex
 LANGUAGE sql STABLE AS $$
     SELECT ARRAY(
         SELECT m.consumer_group FROM queen.consumer_groups_metadata m
-        WHERE m.queue_id = p_queue_id AND m.partition_name = '' AND m.namespace = '' AND m.task = ''
+        WHERE m.queue_id = p_queue_id AND m.partition_name = '' AND m.namespace = '' AND m.task = '' -- to the whole queue
           AND coalesce(m.consumer_group = p_group COLLATE "C", m.consumer_group <> '__QUEUE_MODE__'))
 $$;

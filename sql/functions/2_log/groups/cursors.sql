@@ -24,6 +24,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_subscription queen.consumer_groups_metadata := queen._stored_subscription(p_queue_id, p_group);
 BEGIN
+    -- A subscribed group and queue mode read every partition, so a new cursor begins where their first pop would.
     PERFORM queen._create_cursors(p_group, array_agg(l.id), array_agg(CASE
         WHEN r_subscription.id IS NOT NULL OR p_group = '__QUEUE_MODE__' THEN queen._unstarted_position(r_subscription, l.id)
         ELSE (SELECT t.committed FROM queen.partition_head h, queen._position_before(h.id, h.log_start, h.head_offset, p_since, p_offset) t
@@ -54,7 +55,8 @@ BEGIN
     DELETE FROM queen.consumer_watermarks w WHERE w.queue_id = ANY (p_queue_ids) AND w.consumer_group = p_group;
     DELETE FROM queen.unreported_skips s WHERE s.queue_id = ANY (p_queue_ids) AND s.consumer_group = p_group;
     PERFORM queen._delete_activity(u.id, p_group) FROM unnest(p_queue_ids) u (id);
-    -- A group that stays subscribed still holds messages, so groupIdleSeconds must be able to release them.
+    -- A group that stays subscribed still holds messages, so groupIdleSeconds must be able to release them. In a wide queue, it
+    -- also gets a new watermark for reading all messages.
     PERFORM queen._touch_group(u.id, p_group),
         CASE WHEN p_mark IS NOT NULL AND queen._is_wide(u.id) THEN queen._restart_search(u.id, p_group, 'epoch', p_mark) END
     FROM unnest(p_queue_ids) u (id)

@@ -19,10 +19,11 @@ LANGUAGE sql STABLE AS $$
         HAVING max(a.last_active_at) < p_before AND NOT queen._has_controls(p_queue_id, a.consumer_group)
            AND a.consumer_group IS DISTINCT FROM (SELECT queen._task_group(p_queue_id))
     ) g
+    -- No lease lasts beyond leased_until, so the cursors are read only before that time.
     WHERE g.leased_until <= p_now OR NOT EXISTS (
         SELECT FROM queen.log_partitions p
         CROSS JOIN LATERAL (
             SELECT * FROM queen.log_consumers x WHERE x.partition_id = p.id AND x.consumer_group = g.consumer_group OFFSET 0) c
-        WHERE p.queue_id = p_queue_id AND (c.worker_id IS NOT NULL AND c.lease_expires_at > p_now
+        WHERE p.queue_id = p_queue_id AND ((c.worker_id IS NOT NULL AND c.lease_expires_at > p_now)
             OR queen._has_open_lease(c.partition_id, c.consumer_group, c.next_due, p_now)))
 $$;

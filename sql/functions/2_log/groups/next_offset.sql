@@ -10,6 +10,8 @@ CREATE OR REPLACE FUNCTION queen._next_offset(
     p_committed bigint
 ) RETURNS TABLE (at bigint)
 LANGUAGE sql STABLE AS $$
+    -- f.at is the first offset that could follow. Find the first segment with a frame at or after it, beginning with the one that
+    -- covers it. Its column offsets is NULL unless frames have been removed.
     SELECT coalesce((
         SELECT coalesce((SELECT min(o) FROM unnest(s.offsets) o WHERE o >= f.at), greatest(s.base_offset, f.at))
         FROM queen.log_segments s

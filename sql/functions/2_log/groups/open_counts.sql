@@ -20,18 +20,20 @@ BEGIN
     PERFORM FROM queen.log_open_messages x WHERE x.partition_id = p_partition_id AND x.consumer_group = p_group
     ORDER BY x."offset" LIMIT 1;
     IF NOT FOUND THEN
-        RETURN ROW(0, 0, 0, 0, NULL, NULL, NULL, NULL)::queen._open_counts; -- four counts and four offsets
+        RETURN ROW(0, 0, 0, 0, NULL, NULL, NULL, NULL)::queen._open_counts; -- four counts and four offsets, as below
     END IF;
     v_log_start := (SELECT p.log_start FROM queen.log_partitions p WHERE p.id = p_partition_id);
-    SELECT count(*),
-        count(*) FILTER (WHERE m.stored),
-        count(*) FILTER (WHERE m.leased AND m.stored),
-        count(DISTINCT m.lease_id) FILTER (WHERE m.leased),
-        min(m.at) FILTER (WHERE m.stored),
+    SELECT count(*), -- unfinished
+        count(*) FILTER (WHERE m.stored), -- pending: retention has not deleted the message
+        count(*) FILTER (WHERE m.leased AND m.stored), -- processing
+        count(DISTINCT m.lease_id) FILTER (WHERE m.leased), -- leases
+        min(m.at) FILTER (WHERE m.stored), -- first_offset
+        -- lease_offset: arrays compare by their first elements, so this is an offset of the oldest lease.
         (min(ARRAY[queen._time_rank(m.leased_at), m.at]) FILTER (WHERE m.leased))[2],
+        -- stuck_offset: the first message whose handler is stuck, or else the first that keeps failing.
         coalesce(min(m.at) FILTER (WHERE m.leased AND m.stuck_reason <> 'deliveries'),
             min(m.at) FILTER (WHERE m.stored AND m.stuck_reason = 'deliveries')),
-        min(m.at) FILTER (WHERE m.last_error IS NOT NULL AND m.stored)
+        min(m.at) FILTER (WHERE m.last_error IS NOT NULL AND m.stored) -- error_offset
     INTO r_counts
     FROM (
         SELECT x."offset" AS at, x.lease_id, x.leased_at, x.last_error, x."offset" >= v_log_start AS stored,
@@ -55,7 +57,7 @@ RETURNS queen._open_counts
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     r_counts queen._open_counts;
-    r_counted record;
+    r_counted record; -- the groups that count, and the lowest of their cursors
 BEGIN
     PERFORM FROM queen.log_open_messages x WHERE x.partition_id = p_partition_id ORDER BY x.consumer_group, x."offset" LIMIT 1;
     IF NOT FOUND THEN
@@ -109,10 +111,10 @@ BEGIN
     RETURN EXISTS (
         SELECT FROM queen.log_open_messages m
         WHERE m.partition_id = p_partition_id AND m.consumer_group = p_group AND m.attempts >= 0 AND m.due_at > p_at
-          AND m.lease_id IS NOT NULL);
+          AND m.lease_id IS NOT NULL); -- attempts >= 0 is the predicate of the partial index on due_at
 END $$;
 
--- Returns an open message as _as_cursor does, or NULL if the cursor does not have it open.
+-- Returns an open message in the form of a cursor with a batch of one, or NULL if the cursor does not have it open.
 CREATE OR REPLACE FUNCTION queen._open_cursor(p_partition_id uuid, p_group text, p_next_due timestamptz, p_offset bigint)
 RETURNS queen.log_consumers
 LANGUAGE plpgsql STABLE STRICT AS $$
@@ -134,10 +136,11 @@ DECLARE
     r_reported queen.log_consumers;
     r_other queen.log_consumers;
 BEGIN
-    IF v_offset IS NULL OR r_cursor.lease_expires_at > p_at THEN
+    IF v_offset IS NULL OR r_cursor.lease_expires_at > p_at THEN -- nothing is open, or the cursor has a lease of its own
         RETURN r_cursor;
     END IF;
     r_reported := queen._open_cursor(r_cursor.partition_id, r_cursor.consumer_group, r_cursor.next_due, v_offset);
+    -- Show the oldest lease, unless the stuck message has an active one. worker_id is the id of a lease.
     IF r_open.stuck_offset IS NULL OR (r_reported.lease_expires_at > p_at) IS NOT TRUE THEN
         r_other := queen._open_cursor(r_reported.partition_id, r_reported.consumer_group, r_cursor.next_due, r_open.lease_offset);
         r_reported.worker_id := r_other.worker_id;

@@ -7,6 +7,8 @@
  * No message up to finished_to is unread. It is below the log start if unread messages have been deleted, as is
  * committed. The function is inlined, so finished_to and open cost nothing unless the caller uses them.
  *
+ * open has the counts of the open messages. It and the remaining columns come from the cursor; README.md defines the terms.
+ *
  * Isolation: any; one statement, so a group whose first cursor is being created appears exactly once.
  * Bounds:    the cursors of the partition and the subscriptions of the queue; for open, their open messages.
  */
@@ -23,14 +25,16 @@ CREATE OR REPLACE FUNCTION queen._read_positions(p_partition_id uuid, p_queue_id
     total_consumed bigint
 )
 LANGUAGE sql STABLE AS $$
-    SELECT c.consumer_group, true, c.committed,
-        least(c.committed, queen._first_open(c.partition_id, c.consumer_group, c.next_due) - 1),
-        queen._count_open(c.partition_id, c.consumer_group, c.next_due, statement_timestamp()),
+    SELECT c.consumer_group, true AS has_cursor, c.committed,
+        least(c.committed, queen._first_open(c.partition_id, c.consumer_group, c.next_due) - 1) AS finished_to,
+        queen._count_open(c.partition_id, c.consumer_group, c.next_due, statement_timestamp()) AS open,
         c.next_due, c.skipped, c.worker_id, c.lease_expires_at, c.total_consumed
     FROM queen.log_consumers c
     WHERE c.partition_id = p_partition_id
     UNION ALL
-    SELECT u.consumer_group, false, u.committed, u.committed, NULL, NULL, NULL, NULL, NULL, 0::bigint
+    -- The groups that are subscribed to the whole queue and have no cursor here, at the position where their first pop would begin.
+    SELECT u.consumer_group, false AS has_cursor, u.committed, u.committed AS finished_to, NULL AS open, NULL AS next_due,
+        NULL AS skipped, NULL AS worker_id, NULL AS lease_expires_at, 0::bigint AS total_consumed
     FROM (
         SELECT m.consumer_group, queen._unstarted_position(m, p_partition_id) AS committed
         FROM queen.consumer_groups_metadata m
@@ -43,6 +47,7 @@ $$;
 /*
  * Counts the unread messages of a position, from its cursor and its open messages. done is the offset before the first
  * of them, or the head if there are none. Returns one row, and is inlined.
+ * p_removed is the partition's removed_frames, and _owed counts the stored messages after an offset.
  *
  * Bounds:    constant, except in a compacted partition, of which it reads up to 10,001 segments, or those up to its last gap.
  */

@@ -2,6 +2,9 @@
  * Moves the cursors. Returns their number and that of the skipped messages, or NULLs if no partition matches. A NULL
  * p_partition means all partitions.
  *
+ * The target is p_offset, or else the first message since p_since, or else the end. With p_expected_offset, the seek fails unless the
+ * group is there. With p_in_steps, a seek of very many partitions only begins a reset (resets.sql), and returns zeros.
+ *
  * Locks:     the group's advisory locks on the queue, and the queue row; then the cursors and their open messages.
  * Isolation: READ COMMITTED.
  * Bounds:    a few lookups for each partition that _seek_partitions returns; for a time, also a binary search in each.
@@ -20,9 +23,9 @@ CREATE OR REPLACE FUNCTION queen._seek_group(
 )
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_mark timestamptz := queen._quiet_mark();
+    v_mark timestamptz := queen._quiet_mark(); -- no message with an earlier time can still appear
     v_watermark timestamptz;
-    r_scope record;
+    r_scope record; -- the partitions to change, and the group's next watermark
     v_ids uuid[];
 BEGIN
     PERFORM queen._lock_group_cursors(p_queue_id, p_group);
@@ -30,7 +33,9 @@ BEGIN
     SELECT w.last_empty_scan_at INTO v_watermark FROM queen.consumer_watermarks w
     WHERE w.queue_id = p_queue_id AND w.consumer_group = p_group AND w.last_empty_scan_at <= clock_timestamp();
     v_mark := greatest(v_mark, v_watermark); -- the old watermark was a quiet mark too, and may be the only one left
-    -- The steps must not skip what is pushed from now on, so the end is a time. That fails while the clock is behind.
+    -- Use steps if too many partitions were written since the old watermark or the new one, whichever is earlier. The steps must
+    -- not skip what is pushed from now on, so they take the present time as the end. That fails while the clock is behind an
+    -- earlier reading, unless the target is in the past.
     IF p_in_steps AND p_partition IS NULL
         AND (p_since < clock_timestamp() OR coalesce(queen._latest_clock() <= clock_timestamp(), true))
         AND queen._needs_steps(p_queue_id, least(coalesce(v_watermark, '-infinity'),

@@ -1,6 +1,8 @@
 /*
  * Defines what a seek does in each of the given partitions, for both the seek and its preview. target is the cursor's new
  * position. A message that the group would not receive anyway is neither skipped nor repeated.
+ * skipped counts the unfinished messages that the seek passes, repeated the finished ones that it delivers again, and leases_ended
+ * the active leases.
  *
  * Bounds:    for each partition, as _position_before, _count_open and _undeliverable_offsets.
  */
@@ -19,14 +21,17 @@ DECLARE
 BEGIN
     RETURN QUERY
     SELECT seek.id, seek.target,
+        -- skipped: the messages that the cursor passes, and the open ones up to the target. The operator * intersects sets of
+        -- offsets.
         greatest(seek.distance, 0) + open_messages.earlier
             - queen._count_offsets(undeliverable.offsets * queen._offsets(seek.committed + 1, seek.target)),
-        -- A conflating group receives only the newest message.
+        -- repeated: a conflating group receives only the newest message, which is a repetition only if it had reached the head.
         CASE WHEN r_subscription.conflation THEN (repeats.messages > 0 AND seek.committed >= seek.head_offset)::integer
             ELSE repeats.messages END,
-        (seek.lease_expires_at > v_now IS TRUE)::integer + open_messages.leases
+        (seek.lease_expires_at > v_now IS TRUE)::integer + open_messages.leases -- leases_ended
     FROM (
         -- distance is the number of messages that the cursor passes, and is negative if it moves back.
+        -- _owed counts the stored messages after an offset. next_due is NULL if the cursor has no open messages.
         SELECT head.id, head.log_start, head.head_offset, origin.committed, destination.committed AS target, cursors.next_due,
             CASE WHEN cursors.worker_id IS NOT NULL THEN cursors.lease_expires_at END AS lease_expires_at,
             queen._owed(head.id, head.log_start, head.head_offset, head.removed_frames, greatest(origin.committed, head.log_start - 1))
@@ -42,6 +47,8 @@ BEGIN
         CROSS JOIN LATERAL queen._position_before(head.id, head.log_start, head.head_offset, p_since, p_offset) destination
         OFFSET 0
     ) seek
+    -- The affected offsets that the group would not receive. They are looked up only if the seek affects any message, and the queue
+    -- has cancellations or the partition has a message for only one group (restricted_to).
     CROSS JOIN LATERAL (
         SELECT CASE WHEN (seek.distance <> 0 OR seek.next_due IS NOT NULL)
             AND (v_has_cancellations OR (SELECT p.restricted_to >= seek.log_start FROM queen.log_partitions p WHERE p.id = seek.id))
@@ -51,6 +58,7 @@ BEGIN
         ELSE '{}' END
         OFFSET 0
     ) undeliverable (offsets)
+    -- The deliverable open messages up to the target (earlier) and beyond it (later).
     CROSS JOIN LATERAL (
         SELECT
             count(*) FILTER (WHERE m."offset" BETWEEN seek.log_start AND seek.target
@@ -84,8 +92,8 @@ BEGIN
         FROM (
             SELECT k."offset" FROM queen.log_cancellations k
             WHERE k.partition_id = p_partition_id AND k."offset" BETWEEN p_from AND p_to
-              AND (k.consumer_group IN ('', p_group)
-                  OR k.expires_at <= p_now AND NOT (SELECT queen._ignores_expiry(p_partition_id, p_group)))
+              AND (k.consumer_group IN ('', p_group) -- '' stands for all groups
+                  OR (k.expires_at <= p_now AND NOT (SELECT queen._ignores_expiry(p_partition_id, p_group))))
             UNION ALL
             SELECT d."offset" FROM queen.log_redrives d
             WHERE d.partition_id = p_partition_id AND d."offset" BETWEEN p_from AND p_to AND d.consumer_group <> p_group

@@ -37,6 +37,7 @@ BEGIN
             UNION
             (SELECT p.id FROM queen.log_partitions p
              WHERE p.queue_id = p_queue_id AND p.last_write_at >= queen._watermark_bound(watermark)
+               -- The partition has messages.
                AND num_nulls(p.oldest_live_at) = 0 -- num_nulls rules out the partial index
              ORDER BY p.last_write_at));
     END IF;
@@ -54,7 +55,7 @@ DECLARE
 BEGIN
     RETURN ARRAY(
         SELECT u.id FROM unnest(p_ids) u (id)
-        WHERE (SELECT s.leased OR s.committed IS NULL AND NOT v_is_subscribed
+        WHERE (SELECT s.leased OR (s.committed IS NULL AND NOT v_is_subscribed)
                    OR queen._is_pending(s.id, p_group, s.log_start, s.head_offset, s.committed, s.next_due)
                FROM queen._partition_states(p_group) s WHERE s.id = u.id));
 END $$;

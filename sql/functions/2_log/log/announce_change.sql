@@ -1,5 +1,5 @@
--- While little changes, servers stop polling, and ask that changes be announced instead. The request is a time in the
--- sequence announce_until, so it expires if its server dies. Notifying transactions commit one at a time, so servers
+-- While little changes, servers stop polling, and ask that changes be announced instead. The request is a time (Unix seconds)
+-- in the sequence announce_until, so it expires if its server dies. Notifying transactions commit one at a time, so servers
 -- withdraw the request when changes become frequent.
 --
 -- A writer reads the sequence after it has written one of the tables in _has_open_changes. A server sets the sequence

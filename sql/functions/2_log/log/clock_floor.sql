@@ -1,3 +1,7 @@
+-- Timestamps of messages must not decrease when the clock steps back. Two records of earlier readings prevent that. A *clock mark* is
+-- a row of clock_marks, which maintenance inserts every few seconds. The *floor* is the newest reading, in microseconds since 1970.
+-- It is kept in a sequence, because every snapshot sees the current value of one.
+
 -- Returns the time below which no new message is stamped, or NULL. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._clock_floor() RETURNS timestamptz
 LANGUAGE sql VOLATILE AS $$

@@ -1,3 +1,11 @@
+-- group_activity records when a group last did anything on a queue. So that no writer waits, a group can have several rows, which
+-- differ in a random number, slot. The latest of their times count:
+--
+--   last_active_at  anything, including waiting
+--   worked_at       more than waiting, so that cursors may have changed; NULL means at last_active_at
+--   popped_at       a pop, a wait in one, or the extension of a lease
+--   leased_until    the time until which a lease may last
+
 /*
  * Locks an activity row of a group and returns its ctid. If other transactions hold them all, it adds one. Lookups in this
  * file run backward, because they then usually meet a row before the versions that an old snapshot keeps.
@@ -40,10 +48,11 @@ DECLARE
     v_until timestamptz := v_now + make_interval(secs => greatest(p_lease_seconds, 0));
     v_tid tid;
 BEGIN
+    -- Nothing needs to be written if a row already has all times that this call would set, to within a second.
     PERFORM FROM queen.group_activity a
     WHERE a.queue_id = p_queue_id AND a.consumer_group = p_group
       AND least(a.last_active_at, CASE WHEN NOT p_waits THEN a.worked_at END) > v_now - interval '1 second'
-      AND (a.leased_until > v_until - interval '1 second' AND a.popped_at > v_now - interval '1 second'
+      AND ((a.leased_until > v_until - interval '1 second' AND a.popped_at > v_now - interval '1 second')
         OR p_lease_seconds IS NULL)
     ORDER BY a.slot DESC LIMIT 1;
     IF FOUND THEN
@@ -99,7 +108,7 @@ CREATE OR REPLACE FUNCTION queen._is_idle(
 ) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_free bigint;
+    v_free bigint; -- the rows that no other session has locked; NULL with p_no_lock
     r_activity record;
 BEGIN
     IF NOT p_no_lock THEN

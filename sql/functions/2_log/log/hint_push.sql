@@ -25,6 +25,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     IF queen._is_announcing() THEN
         PERFORM queen._announce_change();
+    -- This transaction has already sent a hint, and so holds one of the two locks.
     ELSIF current_setting('regent.hinted', true) = 'on' THEN
         PERFORM pg_notify('queen_wake', 'written');
     ELSIF pg_sequence_last_value('queen.hint_until')::float8 > date_part('epoch', clock_timestamp()) AND queen._can_announce()

@@ -1,5 +1,6 @@
 /*
- * Records a clock mark (see _mark_clock). Marks are a lower bound for new timestamps if the clock steps back, and
+ * Records a *clock mark*: a row with a reading of the clock and a later transaction id (see _mark_clock below).
+ * Marks are a lower bound for new timestamps if the clock steps back, and
  * provide the safe time when session activity is not visible. Also deletes marks older than a day, the member rows
  * of leases that expired over an hour ago, queue_changes older than an hour and lease_changes older than five minutes.
  * Looks for an old snapshot; see _watch_snapshots.
@@ -16,7 +17,7 @@ AS $$
 DECLARE
     r_out queen.step_row;
     v_at timestamptz := queen._mark_clock();
-    v_full boolean;
+    v_full boolean; -- one of the deletions has reached its limit
 BEGIN
     -- A reading that is far ahead needs a mark of its own, which tells since when the clock has been behind it.
     INSERT INTO queen.clock_marks (marked_at, xid)
@@ -67,7 +68,9 @@ COMMENT ON FUNCTION queen.log_mark_clock_v1() IS
  * the snapshot that sees the marks. A transaction that already has an id assigns none, because it may predate them.
  *
  * A push above READ COMMITTED may have a snapshot that is older than the mark and an id that is later, and relies on
- * _clock_floor instead. A mark with by_search set does not indicate that the settler is running.
+ * _clock_floor instead.
+ *
+ * p_by_search marks a call from a pop's search for partitions, which does not show that maintenance is running.
  * A search needs only one mark in each second of the clock, because last_write_at has no finer resolution.
  *
  * Locks:     the newest marks without an id, FOR UPDATE SKIP LOCKED.

@@ -14,6 +14,7 @@ LANGUAGE sql STABLE AS $$
         ORDER BY x.base_offset
     ) s
     CROSS JOIN LATERAL (
+        -- A segment lists its offsets only once frames have been removed. Otherwise they are consecutive.
         SELECT coalesce(u.kept, u.counted) AS at
         FROM (
             SELECT unnest(s.offsets) AS kept, generate_series(s.base_offset, s.base_offset + s.frames - 1) AS counted

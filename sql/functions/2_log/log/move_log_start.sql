@@ -30,6 +30,7 @@ BEGIN
           AND s.base_offset BETWEEN head.log_start AND request.new_start
         ORDER BY s.base_offset DESC LIMIT 1
     ) first_kept ON true
+    -- What compaction had removed from the segments that become hidden.
     CROSS JOIN LATERAL (
         SELECT sum(s.end_offset - s.base_offset + 1 - s.frames) AS frames, sum(s.orig_bytes - s.bytes) AS bytes FROM queen.log_segments s
         WHERE head.removed_frames > 0 AND s.partition_id = head.id AND s.base_offset >= head.log_start
@@ -37,7 +38,7 @@ BEGIN
     ) removed
     CROSS JOIN LATERAL (
         SELECT greatest(head.log_start, coalesce(first_kept.base_offset, head.head_offset + 1)) AS log_start,
-            (SELECT x.ctid FROM queen.log_partitions x WHERE x.id = head.id) AS row
+            (SELECT x.ctid FROM queen.log_partitions x WHERE x.id = head.id) AS row -- the row to update
         OFFSET 0
     ) moved
     WHERE p.ctid = moved.row;

@@ -15,6 +15,9 @@ $$;
  * since the snapshot began. The others collect few versions, and there may be too many of them for every search to
  * visit. Callers first test that p_until is after p_stamp, which saves them the call.
  *
+ * p_until is _rare_updates_until. It lies ahead by a quarter of the snapshot's age, so four times that distance before p_stamp is
+ * about when the snapshot began. An age counts up to two hours, which puts p_until at most 1800 seconds ahead.
+ *
  * Bounds:    two index lookups.
  */
 CREATE OR REPLACE FUNCTION queen._write_ahead(
@@ -24,7 +27,7 @@ CREATE OR REPLACE FUNCTION queen._write_ahead(
 ) RETURNS timestamptz
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    v_offset bigint := r_partition.last_offset - 19;
+    v_offset bigint := r_partition.last_offset - 19; -- the 20th message from the end
 BEGIN
     -- p_until is further ahead only if the clock has stepped back. The segment or its hash row may have been deleted.
     RETURN CASE WHEN p_until <= p_stamp + interval '1801 seconds' AND p_stamp - 4 * (p_until - p_stamp) < coalesce(
@@ -51,6 +54,7 @@ $$;
 CREATE OR REPLACE FUNCTION queen._watch_snapshots(p_now timestamptz) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
+    -- The age of the oldest snapshot, in transactions.
     v_age integer := age(pg_snapshot_xmin(pg_current_snapshot())::xid); -- covers the writers of all databases
     v_from timestamptz := p_now - interval '2 hours';
     v_seconds double precision;
@@ -64,6 +68,7 @@ BEGIN
     END IF;
     -- A mark gets its id when the next one is recorded, so the snapshot is known to be older only than the second mark
     -- after the last one that it can see.
+    -- This converts the age to seconds. A mark without an id has the highest xid8, 18446744073709551615.
     SELECT extract(epoch FROM p_now - m.marked_at) INTO v_seconds FROM queen.clock_marks m
     WHERE m.marked_at > coalesce((
         SELECT x.marked_at FROM queen.clock_marks x

@@ -38,13 +38,14 @@ BEGIN
         ELSIF pg_last_wal_replay_lsn() < v_announced THEN
             RETURN true;
         END IF;
-    ELSIF current_setting('default_transaction_read_only') = 'off' THEN
+    ELSIF current_setting('default_transaction_read_only') = 'off' THEN -- an ordinary session on the primary
         RETURN false;
     ELSIF EXISTS (
         SELECT FROM pg_catalog.pg_stat_activity a WHERE a.wait_event = 'SyncRep' AND a.datname = current_database()
     ) THEN
         RETURN true;
     END IF;
+    -- This node has caught up, possibly after the caller's lookup, so look again.
     RETURN EXISTS (
         SELECT FROM queen._named_queue(p_tenant_id, p_queue) q
         WHERE p_partition IS NULL OR EXISTS (

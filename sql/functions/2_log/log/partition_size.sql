@@ -10,6 +10,8 @@ CREATE OR REPLACE FUNCTION queen._partition_size(
     p_removed_bytes bigint
 ) RETURNS TABLE (bytes bigint)
 LANGUAGE sql STABLE AS $$
+    -- All bytes ever pushed, less those that compaction has removed and those before the first retained segment. If retention has
+    -- left no segment, the subquery is NULL and the size is 0.
     SELECT coalesce(p_head_cum - p_removed_bytes - CASE WHEN p_log_start = 0 THEN 0 ELSE (
         SELECT s.cum_bytes - s.orig_bytes
         FROM queen.log_segments s

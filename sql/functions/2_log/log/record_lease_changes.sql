@@ -16,8 +16,9 @@ BEGIN
     ON CONFLICT DO NOTHING;
 END $$;
 
--- Reports whether the end of a lease is certain to be recorded. A transaction that has locked the cursor may have ended
--- the lease while it was short, and not yet have committed. The function is inlined.
+-- Reports whether the end of a lease is certain to be recorded. p_locker is the last transaction that has locked the cursor without a
+-- visible update, or NULL if there is none. That transaction may have ended the lease while it was short, and not yet have committed.
+-- The function is inlined.
 CREATE OR REPLACE FUNCTION queen._end_is_recorded(p_acquired_at timestamptz, p_locker xid, p_now timestamptz)
 RETURNS boolean
 LANGUAGE sql STABLE PARALLEL SAFE AS $$

@@ -6,6 +6,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     INSERT INTO queen.queue_changes AS c (tenant_id, queue, partition_id)
     SELECT DISTINCT q.tenant_id, q.name, p_partition_id FROM queen.queues q WHERE q.id = ANY (p_queue_ids)
+    -- A second change that concerns any other partition widens the row to the whole queue.
     ON CONFLICT (xid, tenant_id, queue) DO UPDATE SET partition_id = NULL
     WHERE c.partition_id IS NOT NULL AND c.partition_id IS DISTINCT FROM excluded.partition_id;
 END $$;

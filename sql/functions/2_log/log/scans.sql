@@ -1,3 +1,6 @@
+-- These functions let maintenance examine only what has changed. A *task* here is a maintenance loop, and not the task of a job. Its
+-- *position* is a row of maintenance_scans, in which it keeps how far it has come. The nil UUID there stands for all queues.
+
 /*
  * Returns a time before which no change can still become visible: a push, deletion, dead letter or group activity that
  * this session has not seen yet will be recorded with this time or a later one. An open transaction holds it back, so
@@ -94,7 +97,8 @@ BEGIN
         OFFSET 100000 LIMIT 1), 'infinity');
 END $$;
 
--- Reports whether a step has deleted messages without their history at or after p_since.
+-- Reports whether a step has deleted messages at or after p_since without a row in retention_history. The sequence has the time of
+-- the last such deletion, in microseconds since 1970.
 CREATE OR REPLACE FUNCTION queen._has_unrecorded_deletion(p_since timestamptz) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
 BEGIN

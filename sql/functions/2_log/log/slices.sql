@@ -1,7 +1,11 @@
+-- A *slice* is consecutive messages of one segment, as a slice_row. The array offsets of a segment or slice lists the offsets that
+-- remain after compaction, and is NULL while they are consecutive.
+
 -- Returns how many frames of a segment have an offset up to p_offset, which must not lie beyond the segment's end.
 CREATE OR REPLACE FUNCTION queen._frames_up_to(p_base_offset bigint, p_offsets bigint[], p_offset bigint)
 RETURNS integer
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    -- width_bucket counts the elements up to p_offset by binary search.
     SELECT coalesce(width_bucket(p_offset, p_offsets), greatest(p_offset - p_base_offset + 1, 0)::integer)
 $$;
 
@@ -56,7 +60,7 @@ BEGIN
         r_single.producer_subs := CASE WHEN r_slice.producer_subs[i] IS NOT NULL THEN ARRAY[r_slice.producer_subs[i]] END;
         r_single.headers := CASE WHEN r_slice.headers[i] IS NOT NULL THEN ARRAY[r_slice.headers[i]] END;
         v_slices := array_append(v_slices, r_single);
-        r_single.skipped := NULL;
+        r_single.skipped := NULL; -- only the first slice reports it
     END LOOP;
     RETURN v_slices;
 END $$;

@@ -13,15 +13,22 @@ DECLARE
     v_offset bigint;
 BEGIN
     SELECT p.txns_start INTO v_start FROM queen.log_partitions p WHERE p.id = p_partition_id;
-    SELECT max(h.base_offset + h.k) INTO v_offset
+    SELECT max(h.base_offset + h.k) INTO v_offset -- k is the distance from the segment's first offset
     FROM queen._hash_matches(p_partition_id, v_start, v_prefix, v_hash) h
+    -- Different ids can have the same hash, so the stored id is compared too.
     WHERE h.base_offset + h.k >= p_log_start AND p_transaction_id COLLATE "C" = (
         SELECT queen._stored_id(s.transaction_ids, s.offsets, s.id_base, s.base_offset, h.k) FROM queen.log_segments s
         WHERE s.partition_id = p_partition_id AND s.base_offset = h.base_offset);
     RETURN v_offset;
 END $$;
 
--- Returns the offsets at which a segment with these columns has a transaction id. The function is inlined.
+/*
+ * Returns the offsets at which a segment with these columns has a transaction id. The function is inlined.
+ *
+ * p_offsets lists the offsets of the remaining frames, and is NULL unless some have been removed. A frame without an element in p_ids
+ * has its message id as its transaction id. That has the first 31 characters of p_id_base, and the distance from p_base in its last
+ * five hexadecimal digits: with the base ...c4a00000, the id ...c4a0002a is at p_base + 42.
+ */
 CREATE OR REPLACE FUNCTION queen._offsets_of_id(
     p_base bigint,
     p_end bigint,
@@ -34,13 +41,13 @@ LANGUAGE sql STABLE AS $$
     SELECT coalesce(p_offsets[u.ord], p_base + u.ord - 1)
     FROM unnest(array_positions(p_ids COLLATE "C", p_id)) u (ord)
     UNION ALL
-    -- A generated id encodes its segment and its position in it.
+    -- If p_id is a message id of this segment, n is that distance. The cast to an integer needs eight digits.
     SELECT p_base + k.n
     FROM (SELECT CASE WHEN left(p_id, 31) = left(p_id_base::text, 31) COLLATE "C"
                            AND p_id COLLATE "C" ~ '^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$'
                       THEN ('x' || lpad(right(p_id, 5), 8, '0'))::bit(32)::integer END AS n) k
     WHERE k.n <= p_end - p_base
-      AND p_ids[CASE WHEN p_offsets IS NULL THEN k.n + 1 ELSE array_position(p_offsets, p_base + k.n) END] IS NULL
+      AND p_ids[CASE WHEN p_offsets IS NULL THEN k.n + 1 ELSE array_position(p_offsets, p_base + k.n) END] IS NULL -- no id was given
 $$;
 
 /*

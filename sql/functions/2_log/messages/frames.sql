@@ -52,6 +52,7 @@ LANGUAGE plpgsql IMMUTABLE AS $$
 DECLARE
     v_at integer := strpos(p_text, p_around);
 BEGIN
+    -- The preview has 1001 characters. If the match is not among the first 100, it begins 40 before it.
     RETURN CASE WHEN v_at > 100 THEN '...' || substr(p_text, v_at - 40, 1001) ELSE left(p_text, 1001) END;
 END $$;
 
@@ -88,6 +89,8 @@ LANGUAGE sql STABLE AS $$
             = coalesce(f.transaction_id, queen._frame_id(r_seg.id_base, o.at - r_seg.base_offset)::text))
       AND (p_message_id IS NULL OR p_message_id = queen._message_id(r_seg.id_base, r_seg.message_ids, o.at - r_seg.base_offset))
       AND (p_key IS NULL OR f.key = p_key)
+      -- The payload must contain p_text and p_match, and must not be encrypted. Only a text with authTag can be an encrypted
+      -- envelope.
       AND CASE WHEN p_text IS NULL AND p_match IS NULL THEN true
                WHEN strpos(f.payload, p_text) = 0 THEN false
                WHEN p_match IS NOT NULL AND (queen._searchable(f.payload) @> p_match) IS NOT TRUE THEN false

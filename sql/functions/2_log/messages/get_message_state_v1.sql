@@ -37,6 +37,7 @@ BEGIN
             'status', replace(shown.state, 'canceled', 'completed'),
             'state', shown.state,
             'nextOffset', next_message.at,
+            -- A cursor counts attempts only for its next message. An open message is the next one of its own cursor (see below).
             'deliveries', CASE WHEN p_offset IN (next_message.at, (delivery.cursor).committed + 1)
                 THEN queen._deliveries(delivery.cursor, p_offset) ELSE 0 END,
             'leaseExpiresAt', CASE WHEN shown.state = 'processing' THEN queen._utc_ms((delivery.cursor).lease_expires_at) END,

@@ -28,11 +28,12 @@ BEGIN
     END IF;
     v_at := queen._find_message(r_part.id, r_part.log_start, p_transaction_id);
     SELECT m.* INTO r_out FROM queen._message_at(r_queue, r_part.id, r_part.name, v_at, p_group => NULL) m;
-    IF r_out.id IS NULL THEN
-        SELECT d.message_id, d.transaction_id, 0, r_part.id, r_queue.name, r_part.name, coalesce(r_queue.namespace, ''),
-               coalesce(r_queue.task, ''), 'dead_letter', 'completed', 0, 0, d.trace_id::text, d.producer_sub,
-               d."offset", d."offset", d.failed_at, NULL, d.payload, d.error, d.retry_count, false, 'null', 'null',
-               'dead_letter'
+    IF r_out.id IS NULL THEN -- the message is not in the log, but its dead letter may remain
+        SELECT d.message_id, d.transaction_id, 0 AS txn_hash, r_part.id, r_queue.name, r_part.name, coalesce(r_queue.namespace, ''),
+               coalesce(r_queue.task, ''), 'dead_letter' AS status, 'completed' AS queue_status, 0 AS consumed_by, 0 AS total_groups,
+               d.trace_id::text, d.producer_sub, d."offset" AS segment_base, d."offset", d.failed_at AS created_at,
+               NULL AS lease_expires_at, d.payload, d.error, d.retry_count, false AS has_queue_mode, 'null' AS groups,
+               'null' AS options, 'dead_letter' AS state
         INTO r_out
         FROM queen.log_dlq d
         WHERE d.id = (SELECT u.x FROM queen._dead_letter_ids(p_partition_id, p_transaction_id, v_tenant)

@@ -1,6 +1,10 @@
 /*
  * Returns messages, newest first, filtered by queue, partition, namespace, task, group, state, status and time.
  *
+ * The page needs the newest p_offset + p_limit matches of all partitions. If there are more partitions than that, it first takes one
+ * match from each of the newest partitions, until it has that many. The page cannot reach further back than the oldest of these, so a
+ * partition whose last message is older still is not read. README.md explains state and status.
+ *
  * Isolation: any; all reads use one snapshot.
  * Bounds:    p_limit messages (at most 1000) after p_offset, from the 10000 most recently written matching
  *            partitions. Reads up to p_offset + p_limit offsets per partition, and payloads only for the page.
@@ -29,7 +33,7 @@ DECLARE
     -- Round up, so that a range given in minutes includes all of its last minute.
     v_to timestamptz := date_trunc('minute', coalesce(p_to, clock_timestamp())) + interval '1 minute';
     v_rows integer := least(p_limit, 1000);
-    v_wanted bigint := v_rows::bigint + p_offset;
+    v_wanted bigint := v_rows::bigint + p_offset; -- the matches up to the end of the page
 BEGIN
     PERFORM queen._check_page(p_limit, p_offset);
     IF p_status NOT IN ('pending', 'processing', 'completed', 'dead_letter') THEN
@@ -51,6 +55,7 @@ BEGIN
         WHERE (SELECT count(*) FROM partitions) > v_wanted
         LIMIT v_wanted
     ),
+    -- The oldest of these matches, and the place of the last partition that gave one. There is no row if too few were found.
     reach AS MATERIALIZED (
         SELECT b.created_at, b.id, (SELECT max(y.place) FROM probed y) AS probed_to
         FROM probed b ORDER BY b.created_at DESC, b.id OFFSET greatest(v_wanted - 1, 0)
@@ -60,8 +65,10 @@ BEGIN
         SELECT l.queue_id, l.id, l.name, o.at, o.created_at
         FROM (
             SELECT p.* FROM partitions p LEFT JOIN reach r ON true
-            WHERE (SELECT count(*) FROM partitions) <= v_wanted OR p.id IN (SELECT b.id FROM probed b)
-               OR p.place > r.probed_to AND (p.head_stamp, r.id) >= (r.created_at, p.id)
+            WHERE (SELECT count(*) FROM partitions) <= v_wanted -- nothing was probed
+               OR p.id IN (SELECT b.id FROM probed b)
+               -- The probe did not reach it, but its last message is new enough. The ids are swapped, because the lower wins a tie.
+               OR (p.place > r.probed_to AND (p.head_stamp, r.id) >= (r.created_at, p.id))
             OFFSET 0
         ) l
         CROSS JOIN LATERAL queen._matching_offsets(l.id, p_status, p_group, p_state, v_from, v_to, v_wanted) o

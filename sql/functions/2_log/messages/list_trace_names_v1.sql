@@ -34,7 +34,7 @@ BEGIN
                                   FROM queen.message_trace_names n JOIN queen.message_traces t ON t.id = n.trace_id
                                   WHERE n.tenant_id = v_tenant AND n.trace_name = p.trace_name),
                 'last_seen', queen._utc_ms(p.last_seen)) ORDER BY p.last_seen DESC, p.trace_name), '[]'),
-            'total', coalesce(max(p.total),
+            'total', coalesce(max(p.total), -- an empty page has no total, so it is counted separately
                 (SELECT count(DISTINCT n.trace_name) FROM queen.message_trace_names n WHERE n.tenant_id = v_tenant)),
             'pagination', json_build_object('limit', v_limit, 'offset', p_offset))
         FROM page p);

@@ -1,5 +1,7 @@
 /*
  * Performs one step of a search through the log.
+ * It visits queues and their partitions in name order, until the page is full or the budget is spent. The result's next is then a
+ * cursor for p_after, with the queue, partition and offset at which to continue.
  *
  * Isolation: any; all reads use one snapshot.
  * Bounds:    p_budget units, which _search_partition defines, and at least one for each partition; returns about 4 MiB at most.
@@ -27,14 +29,15 @@ LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
+    -- The decoded cursor: name is the queue, subname the partition and rank the offset. All are NULL on the first page.
     r_after record := queen._parse_page(p_order, '{newest,oldest}', p_limit, p_after);
     v_newest boolean := p_order = 'newest';
     v_budget bigint := greatest(p_budget, 1);
     r_filter queen._message_filter;
     v_messages json[] := '{}';
-    v_bytes bigint := 0;
-    v_partitions bigint := 0;
-    v_at bigint;
+    v_bytes bigint := 0; -- of v_messages
+    v_partitions bigint := 0; -- searched so far
+    v_at bigint; -- the offset at which the search of a partition begins, and then that of each match
     v_low bigint;
     v_high bigint;
     v_next text;
@@ -54,7 +57,8 @@ BEGIN
     ELSIF p_queue IS NOT NULL THEN
         PERFORM queen._find_queue(p_queue, v_tenant);
     END IF;
-    -- Loops read both indexes in name order, and only as far as the budget reaches.
+    -- Loops read both indexes in name order, and only as far as the budget reaches. Each begins at the name in the filter or the
+    -- cursor, or else at '', because greatest ignores NULLs. With a filter, it ends at the first other name.
     <<queues>>
     FOR r_queue IN
         SELECT q.id, q.name FROM queen.queues q
@@ -77,6 +81,7 @@ BEGIN
                 EXIT queues;
             END IF;
             v_partitions := v_partitions + 1;
+            -- The offsets between p_from and p_to, from v_at on in the direction of the search.
             v_low := greatest(CASE WHEN NOT v_newest THEN v_at END, queen._offset_at_time(r_part.id, r_part.log_start,
                 r_part.head_offset, r_part.oldest_live_at, r_part.head_stamp, coalesce(p_from, '-infinity')));
             v_high := least(CASE WHEN v_newest THEN v_at END, queen._offset_at_time(r_part.id, r_part.log_start,
@@ -85,7 +90,7 @@ BEGIN
                 p_limit - cardinality(v_messages), v_budget);
             v_budget := v_budget - greatest(r_found.cost, 1);
             FOREACH v_at IN ARRAY r_found.offsets LOOP
-                IF cardinality(v_messages) = p_limit OR v_bytes > 4194304 THEN
+                IF cardinality(v_messages) = p_limit OR v_bytes > 4194304 THEN -- 4 MiB
                     r_found.next_offset := v_at;
                     EXIT;
                 END IF;
@@ -106,7 +111,8 @@ COMMENT ON FUNCTION queen.log_search_messages_v1(text, text, text, text, text, t
 'Works like search_messages_v1. A payload of more than p_max_bytes is null, and payloadPreview has a part of it: the '
 'beginning, or else that around p_text. p_message_id selects the message with that id.';
 
--- Returns the first offset of a partition stored at or after p_at, or the head + 1.
+-- Returns the first offset of a partition stored at or after p_at, or the head + 1. p_oldest and p_newest are the times of its first
+-- and last messages, which often save the search.
 CREATE OR REPLACE FUNCTION queen._offset_at_time(
     p_partition_id uuid,
     p_log_start bigint,

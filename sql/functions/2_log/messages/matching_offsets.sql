@@ -1,5 +1,7 @@
 /*
  * Returns the newest offsets of a partition that match a time range, a status, and a state for p_group.
+ * A NULL status or state matches all. The status is dead_letter if the message has one, and otherwise follows its state in queue
+ * mode.
  *
  * Bounds:    p_max_rows offsets and their segments; a binary search for each end of the range. With a status or
  *            state, also as _message_states.
@@ -21,12 +23,13 @@ DECLARE
     v_offsets int8multirange; -- those that can match
 BEGIN
     SELECT * INTO r_head FROM queen.partition_head h WHERE h.id = p_partition_id;
-    IF p_group IS NOT NULL THEN
+    IF p_group IS NOT NULL THEN -- nothing matches if the group does not read the partition
         PERFORM FROM queen._counted_positions(p_partition_id, r_head.queue_id, p_group);
         IF NOT FOUND THEN
             RETURN;
         END IF;
     END IF;
+    -- 1. Convert the times to offsets.
     v_low := CASE WHEN r_head.oldest_live_at >= p_from THEN r_head.log_start
                   ELSE queen._first_base_since(p_partition_id, r_head.log_start, r_head.head_offset, p_from) END;
     v_high := CASE WHEN r_head.head_stamp < p_to THEN r_head.head_offset
@@ -35,6 +38,7 @@ BEGIN
     IF (v_low <= v_high) IS NOT TRUE THEN
         RETURN; -- v_low is NULL if no message is recent enough
     END IF;
+    -- 2. Keep the offsets that have the status and the state.
     v_offsets := int8multirange(int8range(v_low, v_high, '[]'));
     IF p_status IN ('pending', 'processing', 'completed') THEN
         SELECT coalesce(range_agg(s.offsets), '{}') INTO v_offsets
@@ -45,6 +49,7 @@ BEGIN
         SELECT v_offsets * coalesce(range_agg(s.offsets), '{}') INTO v_offsets
         FROM queen._message_states(p_partition_id, r_head.queue_id, p_group, v_low, v_high) s WHERE s.state = p_state;
     END IF;
+    -- 3. List them, newest first, with the times of their segments.
     IF isempty(v_offsets) THEN
         RETURN;
     ELSIF p_status = 'dead_letter' THEN
@@ -73,6 +78,7 @@ BEGIN
         ORDER BY l.base_offset DESC
     ) s
     CROSS JOIN LATERAL (
+        -- A segment has consecutive offsets, unless frames have been removed and it lists them.
         SELECT g AS at FROM generate_series(least(s.end_offset, r.high), greatest(s.base_offset, r.low), -1) g
         WHERE s.offsets IS NULL
         UNION ALL

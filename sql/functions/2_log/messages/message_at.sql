@@ -14,15 +14,15 @@ CREATE OR REPLACE FUNCTION queen._message_at(
 ) RETURNS SETOF queen.message_row
 LANGUAGE sql STABLE AS $$
     SELECT
-        f.id, coalesce(f.txn, f.id::text),
-        hashtextextended(coalesce(f.txn, f.id::text) COLLATE "C", queen._id_seed(p_partition_id)),
+        f.id, coalesce(f.txn, f.id::text) AS transaction_id,
+        hashtextextended(coalesce(f.txn, f.id::text) COLLATE "C", queen._id_seed(p_partition_id)) AS txn_hash,
         p_partition_id, r_queue.name, p_partition, coalesce(r_queue.namespace, ''), coalesce(r_queue.task, ''),
-        CASE WHEN d.id IS NOT NULL THEN 'dead_letter' ELSE c.queue_status END,
+        CASE WHEN d.id IS NOT NULL THEN 'dead_letter' ELSE c.queue_status END AS status,
         c.queue_status, c.consumed_by, c.total_groups,
-        f.trace_id, f.producer_sub, f.base_offset, p_offset, f.created_at, c.lease_expires_at,
-        f.payload, d.error, coalesce(d.retry_count, 0), c.has_queue_mode, 'null'::json, 'null'::json,
-        (SELECT s.state FROM queen._state_at(p_partition_id, r_queue.id, p_offset, p_group) s)
-    FROM (
+        f.trace_id, f.producer_sub, f.base_offset AS segment_base, p_offset, f.created_at, c.lease_expires_at,
+        f.payload, d.error, coalesce(d.retry_count, 0), c.has_queue_mode, 'null'::json AS groups, 'null'::json AS options,
+        (SELECT s.state FROM queen._state_at(p_partition_id, r_queue.id, p_offset, p_group) s) AS state
+    FROM ( -- f is the frame
         SELECT s.base_offset, s.created_at, queen._message_id(s.id_base, s.message_ids, p_offset - s.base_offset) AS id,
                s.payloads[p.pos] AS payload, s.transaction_ids[p.pos] AS txn, s.trace_ids[p.pos]::text AS trace_id,
                s.producer_subs[p.pos] AS producer_sub
@@ -38,6 +38,8 @@ LANGUAGE sql STABLE AS $$
         ) p
         WHERE s.end_offset >= p_offset AND p.pos IS NOT NULL
     ) f
+    -- c sums up the groups that read the partition. __QUEUE_MODE__ is the group of the consumers that name none, and its lease is the
+    -- one shown if there are several.
     CROSS JOIN LATERAL (
         SELECT
             (SELECT queen._queue_status(s.state) FROM queen._state_at(p_partition_id, r_queue.id, p_offset, '__QUEUE_MODE__') s) AS queue_status,
@@ -53,6 +55,8 @@ LANGUAGE sql STABLE AS $$
                        AND (u.c).lease_expires_at > statement_timestamp(), false) AS leased
             FROM queen._read_positions(p_partition_id, r_queue.id) l
             LEFT JOIN LATERAL (
+                -- If the group has a lease or open messages, u.c has the message's lease: its open row as a cursor, or the cursor
+                -- itself.
                 SELECT queen._cursor_at(x, p_offset) AS c FROM queen.log_consumers x
                 WHERE x.partition_id = p_partition_id AND x.consumer_group = l.consumer_group
                   AND (l.lease_expires_at IS NOT NULL OR l.next_due IS NOT NULL)
@@ -60,6 +64,7 @@ LANGUAGE sql STABLE AS $$
             ) u ON true
         ) k
     ) c
+    -- d is the latest dead letter.
     LEFT JOIN LATERAL (
         SELECT x.id, x.error, x.retry_count FROM queen.log_dlq x
         WHERE x.partition_id = p_partition_id AND x."offset" = p_offset

@@ -11,12 +11,12 @@ RETURNS TABLE (state text, offsets int8multirange)
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     r_sets record;
-    v_counted text[];
+    v_counted text[]; -- the groups that decide for the queue: the named ones that read the partition, or else queue mode
 BEGIN
     IF p_group IS NULL THEN
         v_counted := (SELECT array_agg(g.consumer_group) FROM queen._counted_positions(p_partition_id, p_queue_id, p_group => NULL) g);
     END IF;
-    IF v_counted IS NULL THEN
+    IF v_counted IS NULL THEN -- one group was given, or none reads the partition
         RETURN QUERY SELECT queen._message_word(s.state), s.offsets
         FROM queen._states(p_partition_id, p_group, p_from, p_to, statement_timestamp()) s;
         RETURN;
@@ -31,6 +31,8 @@ BEGIN
         FROM queen._read_positions(p_partition_id, p_queue_id) g
         CROSS JOIN LATERAL queen._states(p_partition_id, g.consumer_group, p_from, p_to, statement_timestamp()) x
     ) s;
+    -- For sets of offsets, * is the intersection and - the difference. Unfinished takes precedence over failed, and that over
+    -- canceled.
     RETURN QUERY
     SELECT * FROM (VALUES
         ('processing', r_sets.unfinished * r_sets.leased),
@@ -48,7 +50,7 @@ LANGUAGE sql STABLE AS $$
     SELECT s.state FROM queen._message_states(p_partition_id, p_queue_id, p_group, p_offset, p_offset) s
 $$;
 
--- Returns a message's state in the words of Queen MQ, for which any finished message is completed.
+-- Returns a message's state in the words of the Queen MQ API, for which any finished message is completed.
 CREATE OR REPLACE FUNCTION queen._queue_status(p_state text) RETURNS text
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT CASE WHEN p_state IN ('pending', 'processing') THEN p_state ELSE 'completed' END

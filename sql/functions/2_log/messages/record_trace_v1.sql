@@ -31,6 +31,7 @@ BEGIN
         PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'traceNames');
     ELSIF cardinality(v_names) > 100 THEN
         PERFORM queen._raise('QN400', 'a trace has at most 100 names', 'traceNames');
+    -- The default tenant may trace any partition id. Others must own the partition.
     ELSIF v_tenant <> '00000000-0000-0000-0000-000000000001'
         AND NOT queen._owns_partition(v_tenant, p_partition_id) THEN
         PERFORM queen._raise('QN404', 'Message not found');
@@ -45,7 +46,7 @@ BEGIN
         consumer_group, event_type, data, worker_id)
     SELECT v_tenant, p_partition_id, p_transaction_id, l.queue, l.partition,
            coalesce(p_consumer_group, '__QUEUE_MODE__'), coalesce(p_event_type, 'info'),
-           p_data::text, 'seg-rust'
+           p_data::text, 'seg-rust' -- worker_id has this fixed value in the API
     FROM (VALUES (1)) one
     LEFT JOIN LATERAL (
         SELECT q.name AS queue, p.name AS partition

@@ -44,6 +44,7 @@ DECLARE
     v_parts text[];
 BEGIN
     BEGIN
+        -- Undo base64url, and pad the text to a multiple of four characters.
         v_parts := string_to_array(convert_from(decode(replace(replace(p_reference COLLATE "C", '-', '+'), '_', '/')
             || repeat('=', 3 - (octet_length(p_reference) + 3) % 4), 'base64'), 'UTF8'), E'\x1f');
     EXCEPTION WHEN data_exception THEN
@@ -52,8 +53,8 @@ BEGIN
     IF (cardinality(v_parts) = 4 AND v_parts[3] <> '' AND v_parts[4] COLLATE "C" ~ '^([0-9]{0,18}|@[0-9]{1,13})$') IS NOT TRUE THEN
         PERFORM queen._raise('QN400', 'reference is not one that a push has returned', 'reference');
     END IF;
-    RETURN ROW(v_parts[1], v_parts[2], v_parts[3],
-        CASE WHEN v_parts[4] NOT LIKE '@%' THEN nullif(v_parts[4], '')::bigint END,
-        CASE WHEN v_parts[4] LIKE '@%' THEN 'epoch'::timestamptz + substr(v_parts[4], 2)::bigint * interval '1 ms' END
+    RETURN ROW(v_parts[1], v_parts[2], v_parts[3], -- queue, partition, transaction_id
+        CASE WHEN v_parts[4] NOT LIKE '@%' THEN nullif(v_parts[4], '')::bigint END, -- offset
+        CASE WHEN v_parts[4] LIKE '@%' THEN 'epoch'::timestamptz + substr(v_parts[4], 2)::bigint * interval '1 ms' END -- stored_from
     )::queen._reference;
 END $$;

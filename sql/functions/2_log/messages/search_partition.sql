@@ -38,6 +38,7 @@ BEGIN
         IF cost >= p_budget OR cardinality(offsets) > p_limit THEN
             RETURN;
         ELSIF r_filter.transaction_id IS NOT NULL AND next_offset >= p_indexed_from THEN
+            -- One lookup covers all indexed offsets, at the cost of one unit.
             SELECT p_indexed_from, p_high, 1, array_agg(frames.at) INTO v_first, v_last, v_cost, v_found
             FROM (
                 SELECT DISTINCT m.base_offset
@@ -48,6 +49,7 @@ BEGIN
             CROSS JOIN LATERAL queen._matching_frames(segment, r_filter.transaction_id, r_filter.key, r_filter.payload_text,
                 r_filter.payload_json, r_filter.message_id) frames;
         ELSE
+            -- Scan one segment. The third column is its cost, as in the header.
             SELECT segment.base_offset, segment.end_offset,
                 1 + segment.frames / 50 + CASE
                     WHEN r_filter.payload_json IS NOT NULL THEN segment.frames / 10 + segment.bytes / 4096

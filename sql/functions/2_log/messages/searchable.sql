@@ -18,6 +18,8 @@ BEGIN
     v_text := replace(v_text, E'\\u0000', c_mark);
     -- Most payloads need no more. The others have a number that is out of range, or too many levels.
     RETURN coalesce(queen._as_jsonb(v_text), queen._as_jsonb((
+        -- Split the text into strings, numbers, brackets and the rest. Replace each number that jsonb refuses, and drop whatever is
+        -- nested too deeply. Subtracting opens gives an opening bracket the depth of its closing one, so that both stay or go.
         SELECT string_agg(CASE WHEN t.token !~ '^[-0-9]' THEN t.token WHEN queen._as_jsonb(t.token) IS NOT NULL THEN t.token
             ELSE '"' || c_mark || '"' END, '' ORDER BY t.n)
         FROM (

@@ -14,6 +14,7 @@
  * An unordered queue has each kind once more for each of the other priorities, as Default-high-N and Default-low-N. Inside
  * a push, the number of such a partition is N plus the *base* of its priority, 3000 or 6000. Stored data depends on these
  * names and ranges. From 1996 on, the numbers have four digits, so their names sort as they do.
+ * For example, the number 5001 is 3000 + 2001, and so stands for the pooled partition Default-high-2001.
  *
  * spread_groups.sql divides the groups of a push among the chosen partitions, and partitions.sql creates and locks them.
  */
@@ -87,11 +88,11 @@ CREATE OR REPLACE FUNCTION queen._is_pooled(p_partition text, p_base integer) RE
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT p_partition COLLATE "C" >= queen._spread_name(p_base + queen._first_pooled())
         AND p_partition COLLATE "C" <= queen._spread_name(p_base + queen._last_pooled())
-        AND p_partition COLLATE "C" LIKE '%-____'
+        AND p_partition COLLATE "C" LIKE '%-____' -- four digits, because Default-21 sorts within the range too
         AND rtrim(p_partition COLLATE "C", '0123456789') = ANY ('{Default-,Default-high-,Default-low-}')
 $$;
 
--- Reports whether a name is that of a partition in the id pool of any priority. The function is inlined.
+-- Reports whether a name is that of a partition in the id pool (2400 to 2655) of any priority. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._is_in_id_pool(p_partition text) RETURNS boolean
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT p_partition COLLATE "C" ~ '^Default(-high|-low)?-2([45][0-9]{2}|6[0-4][0-9]|65[0-5])$'

@@ -37,11 +37,13 @@ BEGIN
     FOR i IN 1..cardinality(p_numbers) LOOP
         CONTINUE WHEN NOT queen._is_hashed(p_numbers[i]) OR p_ids[p_skip + i] IS NULL OR p_keys[p_skip + i] IS NOT NULL;
         IF v_base IS NULL THEN
+            -- At the first such job, check that a task has defined the queue (records_completions), and that it uses the pool
+            -- already.
             PERFORM FROM queen.queues q
             WHERE q.id = r_queue.id AND q.records_completions AND queen._pools_ids(q.ids_recorded_from, q.dedup_window_seconds);
             EXIT WHEN NOT FOUND;
         END IF;
-        IF v_base IS DISTINCT FROM queen._base_of(p_numbers[i]) THEN
+        IF v_base IS DISTINCT FROM queen._base_of(p_numbers[i]) THEN -- each priority has its own pool
             v_base := queen._base_of(p_numbers[i]);
             v_pooled := queen._lock_pooled(r_queue, p_nonce, v_base + queen._id_pool_shift());
         END IF;

@@ -6,10 +6,10 @@
 CREATE OR REPLACE FUNCTION queen._murmur2(p_bytes bytea) RETURNS bigint
 LANGUAGE plpgsql IMMUTABLE STRICT PARALLEL SAFE AS $$
 DECLARE
-    v_multiplier CONSTANT bigint := 1540483477;
-    v_mask CONSTANT bigint := 4294967295;
+    v_multiplier CONSTANT bigint := 1540483477; -- 0x5bd1e995
+    v_mask CONSTANT bigint := 4294967295; -- 32 bits
     v_length integer := length(p_bytes);
-    v_hash bigint := 2538058380 # v_length;
+    v_hash bigint := 2538058380 # v_length; -- the seed is 0x9747b28c, and # is XOR
     v_word bigint;
 BEGIN
     -- With this padding, the last one to three bytes are read as a word too.
@@ -41,6 +41,7 @@ END $$;
 -- Returns the partition number of a message in a numbered queue, or NULL if it has no key.
 CREATE OR REPLACE FUNCTION queen._key_number(p_key text, p_headers text, p_partitions integer) RETURNS integer
 LANGUAGE sql STABLE PARALLEL SAFE AS $$
+    -- Like Kafka, this clears the sign bit of the hash.
     SELECT ((queen._murmur2(coalesce(queen._header_key(p_headers), convert_to(p_key, 'UTF8'))) & 2147483647)
         % p_partitions)::integer
 $$;

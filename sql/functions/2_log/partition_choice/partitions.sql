@@ -50,8 +50,9 @@ BEGIN
     END LOOP;
 END $$;
 
--- Lets partitions that this transaction has created begin after the queue's used_offsets. Their insert may have waited for
--- the deletion of one with the same name, so it cannot read that itself.
+-- Lets partitions that this transaction has created begin after the highest offset of any that cleanup has deleted, which
+-- used_offsets records for a task. A new job then cannot get the reference of an old one. The insert of the partitions may have
+-- waited for the deletion of one with the same name, so it cannot read that offset itself.
 CREATE OR REPLACE FUNCTION queen._skip_used_offsets(p_queue_id uuid, p_ids uuid[]) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -84,7 +85,8 @@ EXCEPTION WHEN lock_not_available THEN
 END $$;
 
 -- Returns the groups of a push in partition id order. Those whose partition is missing come last. VOLATILE, so that a
--- second call sees what was just created. With p_with_undecided, the groups of undecided queues have a task_id too.
+-- second call sees what was just created. A group's task_id is the id of its queue if that is a task, and otherwise NULL. With
+-- p_with_undecided, a queue that is neither a task nor a log yet counts as a task.
 CREATE OR REPLACE FUNCTION queen._resolve_groups(
     p_queues text[],
     p_partitions text[],
@@ -98,8 +100,9 @@ DECLARE
     v_ends integer[] := queen._running_sums(p_counts);
 BEGIN
     RETURN ARRAY(
-        SELECT ROW(g.i - 1, p.id, v_ends[g.i] - p_counts[g.i] + 1, v_ends[g.i], q.dedup_window_seconds,
-            q.encryption_enabled, p_nonces[g.i], q.task_id)::queen._push_group
+        SELECT ROW(g.i - 1, p.id, -- grp, partition_id
+            v_ends[g.i] - p_counts[g.i] + 1, v_ends[g.i], -- first_item, last_item; NULL without p_counts
+            q.dedup_window_seconds, q.encryption_enabled, p_nonces[g.i], q.task_id)::queen._push_group
         FROM (SELECT generate_series(1, cardinality(p_queues)) AS i) g
         LEFT JOIN LATERAL (
             SELECT x.id, x.dedup_window_seconds, x.encryption_enabled,

@@ -33,6 +33,7 @@ BEGIN
     SELECT CASE
         WHEN m.priority NOT IN ('high', 'low') THEN 'priority (the header regent-priority) must be high, normal or low'
         WHEN m.partition <> 'Default' THEN 'a priority cannot be combined with a partition'
+        -- The queue is ordered, or does not exist and will be created as an ordered one, which is the default.
         WHEN coalesce((SELECT q.ordered FROM queen._named_queue(p_tenant_id, m.queue) q), (
             -- The push will create the deleted queue of a task again, as _inherit_definition describes.
             SELECT d.definition -> 'ordered' <> 'false' FROM queen.queue_definitions d

@@ -28,6 +28,7 @@ DECLARE
     v_now timestamptz := clock_timestamp();
     v_sequence bigint := nextval('queen.log_timers_id_seq');
 BEGIN
+    -- Take a UUIDv7 without its last three digits, and replace its version, the 15th character, by 8.
     RETURN overlay(left(queen._id_base(v_now, v_sequence)::text, 33) PLACING '8' FROM 15) || queen._queue_digits(p_queue);
 END $$;
 
@@ -35,6 +36,9 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._reserved_number(p_queue text, p_id text) RETURNS integer
 LANGUAGE plpgsql STABLE STRICT AS $$
 BEGIN
+    -- An id whose time is before reserved_ids_from may belong to a request from before the upgrade that added these partitions. It
+    -- must reach the partition of its first attempt, so it does not count. The 20th character is the variant: 8 gives 1996, and b
+    -- 1999.
     RETURN CASE WHEN p_id COLLATE "C" LIKE '0_______-____-8___-____-_________' || queen._queue_digits(p_queue)
         AND (replace(p_id COLLATE "C", '-', '') < lpad(to_hex(pg_sequence_last_value('queen.reserved_ids_from')), 12, '0')) IS NOT TRUE
         THEN queen._first_reserved() - 1 + nullif(strpos('89ab', substr(p_id COLLATE "C", 20, 1)), 0) END;

@@ -3,7 +3,7 @@
 -- Returns the partition number for a key or transaction id. Stored data depends on this function never changing.
 CREATE OR REPLACE FUNCTION queen._spread_number(p_text text, p_partitions integer) RETURNS integer
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
-    SELECT ((hashtextextended(p_text COLLATE "C", 0) & 9223372036854775807) % p_partitions)::integer
+    SELECT ((hashtextextended(p_text COLLATE "C", 0) & 9223372036854775807) % p_partitions)::integer -- the mask clears the sign bit
 $$;
 
 -- Returns the partition number that a message's key, or else its transaction id, selects in a queue with p_spread and
@@ -22,6 +22,7 @@ LANGUAGE sql STABLE AS $$
         WHEN p_numbered > 0
             THEN coalesce(queen._key_number(p_key, p_headers, p_numbered), queen._spread_number(p_id, p_numbered))
         WHEN p_spread > 0 THEN coalesce(
+            -- A generated id is a UUID of version 8, and selects a reserved partition of an unordered queue.
             CASE WHEN p_key IS NULL AND substr(p_id, 15, 1) = '8' THEN queen._reserved_number(p_unordered_queue, p_id) END,
             queen._spread_number(coalesce(p_key, p_id), p_spread))
     END

@@ -4,6 +4,9 @@
  * unique. A caller that has yet to take locks which precede those of partitions sets p_may_lock to false, which
  * leaves only locks that nobody waits for.
  *
+ * A *group* is consecutive messages for one partition, and must be spread if that is Default in a queue of 000_kinds.sql. A *part* is
+ * those of its messages that go to the same spread partition. 1_library/shapes/push_rows.sql describes the fields of the result.
+ *
  * Locks:     free spread partitions, which it creates if they are missing; it does not wait for those that are taken.
  */
 CREATE OR REPLACE FUNCTION queen._spread(
@@ -20,7 +23,7 @@ CREATE OR REPLACE FUNCTION queen._spread(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_ever_spread boolean;
-    v_spread queen._spread_queue[];
+    v_spread queen._spread_queue[]; -- by group, its queue if it must be spread, and otherwise NULL
 BEGIN
     IF 'Default' = ANY (p_partitions) THEN
         -- Most queues have never been spread, and this query is cheaper to start than the next.
@@ -37,10 +40,12 @@ BEGIN
             FROM (SELECT unnest(p_queues) AS queue, unnest(p_partitions) AS partition) g);
         IF num_nonnulls(VARIADIC v_spread) > 0 THEN
             RETURN queen._divide_groups(v_spread, p_queues, p_partitions, p_counts, p_ids, p_keys, p_nonces, p_headers,
-                p_may_lock AND cardinality(p_queues) = 1);
+                p_alone => p_may_lock AND cardinality(p_queues) = 1);
         END IF;
     END IF;
-    RETURN ROW(p_queues, p_partitions, p_counts, p_nonces, NULL, NULL, NULL, p_nonces, NULL)::queen._spread_groups;
+    RETURN ROW(p_queues, p_partitions, p_counts, p_nonces,
+        NULL, NULL, NULL, p_nonces, NULL -- origins, is_spread, items, call_nonces, positions
+    )::queen._spread_groups;
 END $$;
 
 /*
@@ -64,10 +69,10 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_queue queen._spread_queue;
     r_part record;
-    v_starts integer[]; -- by group
-    v_groups integer[] := '{}'; -- by item
-    v_numbers integer[]; -- by item; NULL if it is not spread
-    v_setting text;
+    v_starts integer[]; -- by group, the number of items before it
+    v_groups integer[] := '{}'; -- by item, its group, from 1
+    v_numbers integer[]; -- by item, the number of its partition; NULL if it is not spread
+    v_setting text; -- unused; an assignment is cheaper than PERFORM
     -- The columns of the result. Appending to a variable does not copy the array, as appending to a field would.
     v_queues text[];
     v_partitions text[];
@@ -80,6 +85,7 @@ DECLARE
 BEGIN
     -- Loops, because a push has few groups and parts, and starting set-based statements would cost more than their
     -- work.
+    -- 1. Choose a partition for each item.
     FOR g IN 1..cardinality(p_queues) LOOP
         r_queue := p_spread[g];
         p_nonces[g] := coalesce(p_nonces[g], queen._draw_nonce()) & queen._max_nonce();
@@ -92,6 +98,7 @@ BEGIN
                 p_nonces[g], p_alone);
         END IF;
     END LOOP;
+    -- 2. Make a part of the items with the same group and partition.
     FOR r_part IN
         SELECT u.grp, u.number, array_agg(u.item) AS items, array_agg(u.item - v_starts[u.grp]) AS positions
         FROM (
@@ -111,7 +118,8 @@ BEGIN
         v_items := v_items || r_part.items;
         v_positions := v_positions || r_part.positions;
     END LOOP;
-    -- Not earlier, or a second group for the same queue would take locks as if the transaction held some already.
+    -- 3. Note the ordered queues to which the transaction has now pushed; see spread_locks.sql. If this came earlier, a second group
+    -- for the same queue would take locks as if the transaction held some already.
     FOREACH r_queue IN ARRAY p_spread LOOP
         CONTINUE WHEN r_queue.ordered IS NOT TRUE;
         v_setting := queen._record_spread(r_queue.name);
@@ -144,9 +152,10 @@ DECLARE
             CASE WHEN NOT r_queue.ordered THEN r_queue.name END)
         FROM (SELECT generate_series(p_skip + 1, p_skip + p_count) AS i) u);
     v_base integer;
-    v_unplaced integer[];
+    v_unplaced integer[]; -- the positions of the messages without a key or id
     v_free integer[];
 BEGIN
+    -- Move the messages with a high or low priority to its partitions. The loop is empty without headers, and in an ordered queue.
     FOR i IN 1..CASE WHEN p_headers IS NULL OR r_queue.ordered THEN 0 ELSE p_count END LOOP
         v_base := queen._priority_base(p_headers[p_skip + i]);
         CONTINUE WHEN v_base = 0;
@@ -164,6 +173,7 @@ BEGIN
     IF cardinality(v_free) = 1 THEN
         RETURN array_replace(v_numbers, NULL, v_free[1]);
     END IF;
+    -- Each partition gets an equal run: five messages for two partitions go to the first, first, first, second and second.
     FOR k IN 0 .. cardinality(v_unplaced) - 1 LOOP
         v_numbers[v_unplaced[k + 1]] := v_free[k::bigint * cardinality(v_free) / cardinality(v_unplaced) + 1];
     END LOOP;

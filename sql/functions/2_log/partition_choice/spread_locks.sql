@@ -3,11 +3,13 @@
 -- It is also the lesser risk once the transaction holds a spread partition of the queue, because its pushes together
 -- follow no order anyway. A setting of the transaction lists those queues.
 
+-- Reports whether this transaction has pushed to a spread partition of an ordered queue. The setting has their names as JSON strings.
 CREATE OR REPLACE FUNCTION queen._has_spread(p_queue text) RETURNS boolean
 LANGUAGE sql VOLATILE AS $$
     SELECT (strpos(current_setting('regent.spread_queues', true), to_json(p_queue)::text) > 0) IS TRUE
 $$;
 
+-- Adds a queue to that setting. The result has no meaning.
 CREATE OR REPLACE FUNCTION queen._record_spread(p_queue text) RETURNS text
 LANGUAGE sql VOLATILE AS $$
     SELECT CASE WHEN NOT queen._has_spread(p_queue) THEN set_config('regent.spread_queues',
@@ -21,7 +23,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_groups queen._push_group[] := queen._resolve_groups(p_queues, p_partitions, p_tenant_id);
 BEGIN
-    IF v_groups[cardinality(v_groups)].partition_id IS NULL THEN
+    IF v_groups[cardinality(v_groups)].partition_id IS NULL THEN -- missing partitions come last
         PERFORM queen._provision_unless_busy(p_queues, p_partitions, p_tenant_id);
         v_groups := queen._resolve_groups(p_queues, p_partitions, p_tenant_id);
     END IF;
@@ -80,6 +82,7 @@ BEGIN
     IF cardinality(v_numbers) = 1 THEN
         RETURN v_numbers;
     END IF;
+    -- If none has been locked, choose as many as are needed regardless of locks. The push waits for them later.
     RETURN ARRAY(
         SELECT n FROM unnest(coalesce(v_numbers,
             ARRAY(SELECT ((p_nonce + i) % v_width)::integer FROM generate_series(1, least(v_width, p_messages)) i))) n

@@ -30,20 +30,21 @@ DECLARE
     v_now timestamptz := greatest(clock_timestamp(), now(), queen._clock_floor());
     v_stored bigint[]; -- by item, the offset of an earlier message with its id
 BEGIN
-    v_groups := ARRAY(
+    v_groups := ARRAY( -- each group with the end of its partition
         SELECT ROW((u.grp).grp, p.id, (u.grp).first_item, (u.grp).last_item, (u.grp).dedup_window_seconds, (u.grp).nonce, u.tid,
-            -- lazy_until
+            -- lazy_until: a push up to this time need not update the partition's row
             CASE WHEN NOT p.settled AND p.oldest_live_at IS NOT NULL AND p.oldest_txn_at IS NOT NULL
                 THEN p.last_write_at + interval '1 second' END,
             p.txns_start,
             -- next_offset
             greatest(p.last_offset, last_segment.end_offset) + 1,
-            -- next_stamp
+            -- next_stamp: the header lists its lower bounds
             greatest(v_now + (u.ord - 1) * interval '1 microsecond',
                 greatest(p.last_stamp, last_segment.created_at) + interval '1 microsecond',
                 (SELECT m.marked_at FROM queen.clock_marks m WHERE m.marked_at > now() ORDER BY 1 DESC LIMIT 1)),
+            -- cum_bytes
             coalesce(last_segment.cum_bytes, p.last_cum),
-            -- highest_id
+            -- highest_id: the highest that the partition's index has, or '' if it has none
             coalesce((
                 SELECT t.high FROM queen.log_txns t
                 WHERE t.partition_id = p.id AND t.base_offset >= greatest(p.txns_start, last_segment.base_offset)
@@ -63,6 +64,7 @@ BEGIN
 
     IF p_ids IS NOT NULL AND r_options.deduplicates THEN
         -- An id above the highest of its partition cannot have been stored. Time-ordered ids therefore need no lookup.
+        -- The loop calls _find_stored once for all groups, unless each has only one item, and that has such an id or none.
         FOREACH r_group IN ARRAY v_groups LOOP
             CONTINUE WHEN r_group.first_item = r_group.last_item
                 AND (queen._id_prefix(p_ids[r_group.first_item]) <= r_group.highest_id COLLATE "C") IS NOT TRUE;
@@ -73,7 +75,8 @@ BEGIN
     IF r_options.own_ids IS NOT NULL THEN
         RETURN queen._write_with_ids(v_groups, r_options, v_stored, p_payloads, p_ids, p_keys, p_trace_ids, p_producer_subs, p_headers);
     ELSIF p_ids IS NOT NULL AND r_options.deduplicates THEN
-        IF v_stored IS NOT NULL OR cardinality(p_ids) > cardinality(v_groups) AND queen._has_repeats(p_ids) THEN
+        -- An item can repeat a stored message, or, if a group has several items, another item.
+        IF v_stored IS NOT NULL OR (cardinality(p_ids) > cardinality(v_groups) AND queen._has_repeats(p_ids)) THEN
             RETURN queen._write_without_duplicates(v_groups, v_stored, p_payloads, p_ids, p_keys, p_trace_ids,
                 p_producer_subs, p_headers);
         END IF;

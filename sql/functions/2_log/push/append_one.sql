@@ -4,6 +4,9 @@
  * the clock has stepped back, if the queue's kind is undecided, and above READ COMMITTED. It also does so if the message
  * needs _check_own_call, or with p_checks_rules the rules of a task.
  *
+ * p_id is the transaction id, and can be NULL like p_key and p_headers. r_server has what only a server passes: a nonce, skip_locked,
+ * a trace id and the producer. README.md defines the terms, and ../partition_choice/000_kinds.sql the numbers of partitions.
+ *
  * PostgreSQL sets up each expression anew in every transaction, which costs more than evaluating it. Conditions are
  * therefore nested, so that a push reaches few operators. The phases are not functions, because each call would add to that.
  *
@@ -25,32 +28,32 @@ DECLARE
     v_nonce bigint := r_server.nonce;
     -- The queue.
     v_queue_id uuid;
-    v_window integer;
-    v_ever_spread boolean;
-    v_spread integer;
-    v_numbered integer;
+    v_window integer; -- of deduplication, in seconds
+    v_ever_spread boolean; -- if false, a message for Default is stored in Default
+    v_spread integer; -- the option spreadPartitions, or 0
+    v_numbered integer; -- the option numberedPartitions, or 0
     v_ordered boolean;
-    v_is_task boolean;
-    v_kind text;
-    v_recorded_from timestamptz;
-    v_checks_own_calls boolean;
+    v_is_task boolean; -- a task has defined the queue
+    v_kind text; -- task or log; the first enqueue makes it task even without a definition
+    v_recorded_from timestamptz; -- since when job_ids has the queue's ids
+    v_checks_own_calls boolean; -- a payload for this task can be ambiguous; see own_calls.sql
     -- The partition.
-    v_number integer; -- of a spread partition
+    v_number integer; -- of the spread partition that phase 2 chooses, or NULL if p_partition is used as given
     v_referenced text; -- the partition that the job's reference must name
     r_locked record;
     r_partition queen.log_partitions;
     v_tail bigint; -- the base offset of the last segment, if the partition's row is behind it
-    v_highest_id text COLLATE "C";
+    v_highest_id text COLLATE "C"; -- in the partition's deduplication index
     -- The message. The first three begin with the values of the last segment.
     v_offset bigint;
     v_created_at timestamptz;
     v_cum_bytes bigint;
     v_bytes bigint;
-    v_id_base uuid;
-    v_id text COLLATE "C";
-    v_prefix text COLLATE "C";
+    v_id_base uuid; -- the message id
+    v_id text COLLATE "C"; -- the transaction id
+    v_prefix text COLLATE "C"; -- its first 64 characters, which the index compares
     v_hash bigint; -- for the partition's index
-    v_out_of_order boolean;
+    v_out_of_order boolean; -- the index finds it by hash and not by range; see id_index.sql
     v_is_own boolean; -- the id needs a row in job_ids
     v_id_hash uuid; -- for that row
 BEGIN
@@ -89,11 +92,12 @@ BEGIN
     IF p_id IS NOT NULL THEN -- an id that the application has chosen for a job may lead to the id pool
         IF v_kind = 'log' THEN
             v_is_own := false;
-        ELSIF v_number IS NULL THEN
+        ELSIF v_number IS NULL THEN -- the partition was not chosen here, so only the form of the id tells
             v_is_own := NOT queen._looks_generated(p_id);
-        ELSIF queen._is_hashed(v_number) THEN
+        ELSIF queen._is_hashed(v_number) THEN -- an id that was generated for an unordered queue has selected a reserved one
             v_is_own := true;
             IF v_is_task AND NOT v_ordered AND p_key IS NULL AND queen._pools_ids(v_recorded_from, v_window) THEN
+                -- The row is a _spread_queue: id, tenant_id, name, spread, numbered, ordered.
                 v_number := queen._lock_pooled(ROW(v_queue_id, p_tenant_id, p_queue, NULL, 0, false), v_nonce,
                     queen._base_of(v_number) + queen._id_pool_shift());
                 p_partition := queen._spread_name(v_number);
@@ -128,12 +132,12 @@ BEGIN
     -- 4. Give the message its time, ids and offset.
     v_created_at := greatest(clock_timestamp(), now(), queen._clock_floor(),
         greatest(r_partition.last_stamp, v_created_at) + interval '1 microsecond');
-    PERFORM FROM queen.clock_marks m WHERE m.marked_at > v_created_at;
+    PERFORM FROM queen.clock_marks m WHERE m.marked_at > v_created_at; -- a later mark means that the clock has stepped back
     IF FOUND THEN
         RETURN NULL;
     END IF;
     IF v_number IS NOT NULL THEN
-        v_nonce := v_nonce + v_number;
+        v_nonce := v_nonce + v_number; -- as for the parts of _spread
     END IF;
     v_id_base := queen._id_base(v_created_at, v_nonce);
     IF p_id IS NULL THEN
@@ -155,12 +159,12 @@ BEGIN
             RETURN NULL;
         END IF;
     END IF;
-    IF v_prefix <= coalesce(v_highest_id, '') THEN
+    IF v_prefix <= coalesce(v_highest_id, '') THEN -- an id above all earlier ones cannot be a duplicate
         v_out_of_order := queen._write_one_hash(r_partition.id, r_partition.txns_start, v_prefix, v_hash, v_id_base,
-            v_offset, v_window > 0 AND p_id IS NOT NULL);
+            v_offset, p_deduplicates => v_window > 0 AND p_id IS NOT NULL);
         IF v_out_of_order IS NULL THEN -- it may be a duplicate
             DELETE FROM queen.job_ids k -- the rows of _insert_one_id
-            WHERE v_is_own AND k.hash = v_id_hash AND (k.scope = 0 OR k.partition_id = r_partition.id AND k."offset" = v_offset);
+            WHERE v_is_own AND k.hash = v_id_hash AND (k.scope = 0 OR (k.partition_id = r_partition.id AND k."offset" = v_offset));
             RETURN NULL;
         END IF;
     END IF;
@@ -182,6 +186,7 @@ BEGIN
     IF queen._may_notify() THEN
         PERFORM queen._notify_push(r_partition.id, v_offset);
     END IF;
+    -- The row is updated if it claims to have the head, if it lacks the time of its oldest segment or sidecar, or once a second.
     IF r_partition.settled OR r_partition.oldest_live_at IS NULL OR r_partition.oldest_txn_at IS NULL
        OR v_created_at > r_partition.last_write_at + interval '1 second' THEN
         PERFORM queen._record_head(r_partition.id, v_offset, v_created_at, v_cum_bytes);

@@ -1,8 +1,9 @@
 -- The parts of _append_one that only some messages need.
 
 /*
- * Does what _write_hashes does for one message whose id is not above all others of its partition, and reports whether
- * it is found by hash. With p_deduplicates it returns NULL, having written nothing, if the message may be a duplicate.
+ * Indexes one message whose id is not above all others of its partition, as _write_hashes does for many. Returns true if it has
+ * got a row in log_hashes, and false if the range of its segment will find it; id_index.sql describes the two ways.
+ * With p_deduplicates it returns NULL, having written nothing, if the message may be a duplicate.
  *
  * Locks:     the caller holds the partition row.
  */
@@ -14,6 +15,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_out_of_order boolean;
 BEGIN
+    -- It needs a hash if it lies in the range of another segment, or above the ids that are being generated.
     PERFORM FROM queen._next_range(p_partition_id, p_txns_start, p_prefix) t WHERE t.lo <= p_prefix COLLATE "C";
     v_out_of_order := FOUND OR p_prefix COLLATE "C" >= queen._above_generated(p_id_base);
     IF p_deduplicates THEN
@@ -35,7 +37,8 @@ BEGIN
 END $$;
 
 /*
- * Does what _claim_ids does for one new id. Returns false, having given it no place, if it may have a row or a timer, or is busy.
+ * Inserts the row of job_ids for one new id, with the partition and offset of its job, as _claim_ids does for many. Returns false,
+ * without recording that place, if the id may already have a row or a timer, or with p_skip_locked if it is locked.
  *
  * Locks:     the new rows.
  */
@@ -49,6 +52,7 @@ DECLARE
     v_inserted boolean;
 BEGIN
     IF p_skip_locked THEN
+        -- An insert cannot skip a locked row, so the function calls itself with the shortest lock timeout there is.
         BEGIN
             v_timeout := queen._limit_lock_wait('1ms');
             v_inserted := queen._insert_one_id(p_id, p_hash, p_scope, p_queue_id, p_partition_id, p_offset, p_stamp,
@@ -65,7 +69,7 @@ BEGIN
     END IF;
     IF FOUND THEN
         RETURN false;
-    ELSIF p_scope <> 0 THEN
+    ELSIF p_scope <> 0 THEN -- a job with a key also writes the scope 0, which excludes one without a key; see job_ids.sql
         INSERT INTO queen.job_ids (hash, scope, queue_id, checked_at, keyed_at)
         VALUES (p_hash, 0, p_queue_id, now(), clock_timestamp()) ON CONFLICT DO NOTHING;
         IF NOT FOUND THEN
@@ -82,7 +86,7 @@ CREATE OR REPLACE FUNCTION queen._record_head(p_partition_id uuid, p_offset bigi
 RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_ahead timestamptz;
+    v_ahead timestamptz; -- a future last_write_at, while an old snapshot makes updates expensive; see ../log/old_snapshots.sql
 BEGIN
     IF queen._rare_updates_until() > p_stamp THEN
         SELECT queen._write_ahead(queen._rare_updates_until(), p_stamp, p) INTO v_ahead

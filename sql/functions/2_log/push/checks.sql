@@ -13,6 +13,7 @@ CREATE OR REPLACE FUNCTION queen._is_one_message(
 ) RETURNS boolean
 LANGUAGE sql STABLE AS $$
     -- Comparing all dimensions as one text takes fewer operators than comparing each.
+    -- Both sides are '[1:1] ' once for each array that is not NULL. The element '' adds the last space.
     SELECT p_queues IS NOT NULL AND p_partitions IS NOT NULL AND p_payloads[1] IS NOT NULL
         AND array_to_string(ARRAY[array_dims(p_queues), array_dims(p_partitions), array_dims(p_payloads), array_dims(p_nonces),
                 array_dims(p_sealed), array_dims(p_ids), array_dims(p_keys), array_dims(p_producer_subs), array_dims(p_headers), ''], ' ')
@@ -72,7 +73,7 @@ BEGIN
     ELSIF p_trace_ids IS NOT NULL THEN
         PERFORM queen._raise('QN400', 'a trace id must be a UUID', 'p_trace_ids')
         FROM unnest(p_trace_ids) t
-        WHERE t !~* E'^([0-9a-f]{4}-?){7}[0-9a-f]{4}$|^\\{([0-9a-f]{4}-?){7}[0-9a-f]{4}\\}$';
+        WHERE t !~* E'^([0-9a-f]{4}-?){7}[0-9a-f]{4}$|^\\{([0-9a-f]{4}-?){7}[0-9a-f]{4}\\}$'; -- 32 digits with optional hyphens and braces
     END IF;
     RETURN true;
 END $$;

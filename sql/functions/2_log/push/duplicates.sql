@@ -1,5 +1,6 @@
 /*
- * Returns, by item, the offset at which its id was stored within the deduplication window, or NULL if no id was.
+ * Returns, by item, the offset at which its id was stored within the deduplication window. The element is NULL for a new id, and
+ * the whole result is NULL if all are new. It finds candidates by their hashes, which _confirm_matches then checks.
  *
  * Locks:     the caller holds the partition rows.
  * Bounds:    two index lookups for each id that is not above the highest of its partition.
@@ -23,7 +24,7 @@ BEGIN
                     FROM unnest(p_groups) z WHERE z.dedup_window_seconds > 0
                 ) y
             ) x
-            WHERE queen._id_prefix(x.id) <= x.highest_id
+            WHERE queen._id_prefix(x.id) <= x.highest_id -- a higher id cannot have been stored
             OFFSET 0
         ) g
         CROSS JOIN LATERAL queen._hash_matches(g.partition_id, g.txns_start, g.prefix, g.hash) h
@@ -50,6 +51,7 @@ BEGIN
             SELECT s.transaction_ids, s.offsets, s.id_base INTO v_ids, v_offsets, v_id_base FROM queen.log_segments s
             WHERE s.partition_id = r_match.partition_id AND s.base_offset = r_match.base_offset;
         END IF;
+        -- k is the distance from the segment's first offset. If the frame is gone, the comparison is NULL and the match counts.
         CONTINUE WHEN queen._stored_id(v_ids, v_offsets, v_id_base, r_match.base_offset, r_match.k) <> p_ids[r_match.item] COLLATE "C";
         IF v_stored IS NULL THEN
             v_stored := array_fill(NULL::bigint, ARRAY[cardinality(p_ids)]);
@@ -68,6 +70,8 @@ END $$;
 
 -- Returns the transaction id p_k offsets into a segment, or NULL if retention or compaction has removed the frame. The
 -- hash alone then decides.
+-- The other arguments are the segment's columns. p_offsets lists the remaining offsets, and is NULL if no frame has been removed. A
+-- frame without an element in p_ids has its message id as its transaction id.
 CREATE OR REPLACE FUNCTION queen._stored_id(
     p_ids text[],
     p_offsets bigint[],

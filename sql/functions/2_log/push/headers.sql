@@ -15,7 +15,8 @@ BEGIN
     ELSIF jsonb_typeof(p_headers) = 'object' THEN
         -- Numbers are not printed, because they can have very many digits.
         v_text := CASE WHEN NOT p_headers @? 'strict $.* ? (@.type() != "string")' THEN p_headers::text END;
-        -- Most headers need no query. This length rules out 129 members, and other control characters would be escaped.
+        -- Most headers need no query. 129 members take more than 1000 bytes, and any control character except 0x7f is printed
+        -- with a backslash. The last test looks for an empty name.
         IF octet_length(v_text) < 1000 AND NOT (v_text LIKE ANY (ARRAY[E'%\\\\%', E'%\x7f%']) OR p_headers ? '') THEN
             RETURN v_text;
         END IF;
@@ -29,6 +30,7 @@ BEGIN
             END
         INTO v_problem
         FROM jsonb_each(p_headers) h
+        -- Leave out the headers that Regent adds, unless they exceed their size.
         WHERE CASE WHEN jsonb_typeof(h.value) = 'string' THEN octet_length(h.value #>> '{}') > queen._added_header_bytes(h.key) ELSE true END;
     END IF;
     IF v_problem IS NOT NULL THEN

@@ -8,6 +8,10 @@
  *   together with the row.
  *
  * Rows below txns_start have expired, although they may not have been deleted yet. Their ranges do not count.
+ *
+ * Ranges hold only the first 64 characters of ids, their *prefix*. The column high is the highest prefix in the partition so far. For
+ * example, segments with the ids a1 to a5 and b1 to b9 are found by range. A later one with a3 and c2 overlaps them, so it is found
+ * by hash.
  */
 
 -- Returns the row that is found by range and is the first to end at or above an id. The function is inlined.
@@ -21,7 +25,7 @@ LANGUAGE sql STABLE AS $$
 $$;
 
 -- Returns the messages from p_txns_start on whose id has a hash, as positions in their segments. p_prefix is the id's
--- _id_prefix. The function is inlined.
+-- _id_prefix. A message's offset is base_offset + k. The first branch searches by range, and the second by hash. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._hash_matches(p_partition_id uuid, p_txns_start bigint, p_prefix text, p_hash bigint)
 RETURNS TABLE (base_offset bigint, k integer, created_at timestamptz)
 LANGUAGE sql STABLE AS $$
@@ -40,7 +44,7 @@ LANGUAGE sql STABLE AS $$
 $$;
 
 -- Returns a text just above the ids that are being generated, given one of them. Their first six digits change every
--- few hours. The function is inlined.
+-- few hours, and g sorts after every hexadecimal digit: 019a3f7c-... gives 019a3fg. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._above_generated(p_id_base uuid) RETURNS text
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT left(p_id_base::text, 6) || 'g'
@@ -64,10 +68,12 @@ DECLARE
     v_above text COLLATE "C" := queen._above_generated((p_segments[1]).id_base);
     v_partition_id uuid;
     v_highest text COLLATE "C"; -- of the partition's segments in p_segments so far, which a lookup would not find
+    -- These two are true at the first_item of a segment.
     v_hashed boolean[];
-    v_undecided boolean[];
+    v_undecided boolean[]; -- a lookup must tell whether it overlaps a stored range
     v_item integer;
 BEGIN
+    -- 1. Decide what needs no lookup.
     FOREACH r_segment IN ARRAY p_segments LOOP
         IF r_segment.partition_id IS DISTINCT FROM v_partition_id THEN
             v_partition_id := r_segment.partition_id;
@@ -75,14 +81,15 @@ BEGIN
         END IF;
         IF r_segment.lowest_id > r_segment.highest_earlier_id COLLATE "C"
            AND v_above NOT BETWEEN r_segment.lowest_id AND r_segment.highest_id THEN
-            NULL;
+            NULL; -- found by range: it overlaps neither earlier ids nor those that will be generated
         ELSIF r_segment.highest_id >= v_above OR r_segment.lowest_id <= v_highest THEN
-            v_hashed[r_segment.first_item] := true;
+            v_hashed[r_segment.first_item] := true; -- it reaches above the generated ids, or may overlap a segment of this call
         ELSE
             v_undecided[r_segment.first_item] := true;
         END IF;
         v_highest := greatest(v_highest, r_segment.highest_id);
     END LOOP;
+    -- 2. Each of the others needs hashes if it reaches into the next stored range.
     IF v_undecided IS NOT NULL THEN
         FOREACH v_item IN ARRAY ARRAY(
             SELECT s.first_item FROM unnest(p_segments) s
@@ -92,6 +99,7 @@ BEGIN
             v_hashed[v_item] := true;
         END LOOP;
     END IF;
+    -- 3. Store the hashes.
     IF v_hashed IS NOT NULL THEN
         INSERT INTO queen.log_hashes (partition_id, hash, "offset")
         SELECT s.partition_id, unnest(s.hashes), generate_series(s.base_offset, s.base_offset + s.frames - 1)

@@ -4,9 +4,12 @@
  * reserved partition, nor for an id that looks generated in a partition that the caller has named, so jobs without an id pay
  * nothing. Such an id begins with its time, by which it can be found.
  *
- * Only two different keys separate equal ids. An id therefore has a row for each *scope*: 0 if the job is for Default and has
+ * Two jobs with the same id are duplicates, unless both have a key and the keys lead to different partitions.
+ * An id therefore has a row for each *scope*: 0 if the job is for Default and has
  * no message key, and otherwise its partition. A job in the scope 0 repeats those of every scope, and any job repeats one in
  * the scope 0. Release 8 gave high and low priority the scopes 3000 and 6000, which count as 0.
+ * For example, with the id order-7, a job for the partition eu and one for us are both stored. A third without a key is a duplicate.
+ * The number of a partition's scope is its _id_seed.
  *
  * The row serves three purposes:
  *
@@ -22,7 +25,7 @@
  * the id then, so only the row counts from then on.
  */
 
--- Different ids must never be taken for the same, even if someone chooses them for that. The function is inlined.
+-- Returns the key of an id in job_ids. It uses SHA-256, so that nobody can choose two ids with the same key. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._id_hash(p_queue_id uuid, p_id text) RETURNS uuid
 LANGUAGE sql STABLE PARALLEL SAFE AS $$
     SELECT encode(substr(sha256(uuid_send(p_queue_id) || convert_to(p_id, 'UTF8')), 1, 16), 'hex')::uuid
@@ -34,7 +37,8 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT CASE WHEN p_is_default AND p_key IS NULL THEN 0 ELSE queen._id_seed(p_partition_id) END
 $$;
 
--- Returns the time from which an earlier job makes one that is stored now a duplicate. The function is inlined.
+-- Returns the time from which an earlier job makes one that is stored now a duplicate, or infinity if the queue has no
+-- deduplication window. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._window_start(p_window_seconds integer) RETURNS timestamptz
 LANGUAGE sql VOLATILE AS $$
     SELECT CASE WHEN p_window_seconds > 0 THEN clock_timestamp() - make_interval(secs => p_window_seconds::float8) ELSE 'infinity' END
@@ -43,6 +47,7 @@ $$;
 /*
  * Returns the job that one with an id would repeat: it was stored from p_since on, or is unfinished. A deleted partition forgets
  * its ids. A job that has released its id counts only while it is unfinished, and not at all with p_can_wait. The function is inlined.
+ * The result is that job's partition and offset, or no row. p_since comes from _window_start; with NULL, no job counts.
  *
  * Bounds:    four index lookups, or in the scope 0 the rows of the id up to the first such job; a status for each before p_since.
  */
@@ -57,10 +62,11 @@ LANGUAGE sql STABLE AS $$
         SELECT * FROM queen.job_ids x WHERE p_scope <> 0 AND x.hash = p_hash AND x.scope = ANY (ARRAY[p_scope, 0, 3000, 6000])
         OFFSET 0
     ) k
-    WHERE CASE WHEN k.stored_at = k.released_at
+    -- A row without stored_at has no job, and matches no branch.
+    WHERE CASE WHEN k.stored_at = k.released_at -- the job was canceled, and has released the id
             THEN p_since IS NOT NULL AND NOT p_can_wait AND queen._is_unfinished_job(k.queue_id, k.partition_id, k."offset")
-        WHEN k.stored_at >= p_since THEN (SELECT true FROM queen.log_partitions p WHERE p.id = k.partition_id)
-        WHEN k.stored_at < p_since THEN queen._is_unfinished_job(k.queue_id, k.partition_id, k."offset") END
+        WHEN k.stored_at >= p_since THEN (SELECT true FROM queen.log_partitions p WHERE p.id = k.partition_id) -- within the window
+        WHEN k.stored_at < p_since THEN queen._is_unfinished_job(k.queue_id, k.partition_id, k."offset") END -- before the window
     LIMIT 1
 $$;
 
@@ -96,10 +102,11 @@ BEGIN
     FOREACH r_group IN ARRAY p_groups LOOP
         v_name := p_partitions[r_group.grp + 1];
         v_is_chosen := p_is_chosen[r_group.grp + 1] IS TRUE AND v_name <> 'Default';
-        CONTINUE WHEN r_group.task_id IS NULL OR v_is_chosen AND queen._is_reserved(v_name);
-        r_own.grp := NULL;
+        -- Only tasks record ids, and a reserved partition receives only generated ones.
+        CONTINUE WHEN r_group.task_id IS NULL OR (v_is_chosen AND queen._is_reserved(v_name));
+        r_own.grp := NULL; -- the group's first own id sets the fields that all of them share
         FOR i IN r_group.first_item .. r_group.last_item LOOP
-            CONTINUE WHEN p_ids[i] IS NULL OR NOT v_is_chosen AND queen._looks_generated(p_ids[i]);
+            CONTINUE WHEN p_ids[i] IS NULL OR (NOT v_is_chosen AND queen._looks_generated(p_ids[i]));
             IF r_own.grp IS NULL THEN
                 r_own.grp := r_group.grp;
                 r_own.queue_id := r_group.task_id;
@@ -126,10 +133,14 @@ LANGUAGE sql STABLE AS $$
     WITH free AS MATERIALIZED (
         SELECT * FROM unnest(p_ids) u WHERE (SELECT h.at FROM queen._id_holder(u.hash, u.scope, u.since) h) IS NULL
     )
-    SELECT f.hash, f.scope, f.queue_id, f.stored_at, f.partition_id, f.at, NULL::timestamptz FROM free f
+    SELECT f.hash, f.scope, f.queue_id, f.stored_at, f.partition_id, f.at, NULL::timestamptz AS keyed_at FROM free f
     UNION ALL
-    SELECT DISTINCT f.hash, 0, f.queue_id, NULL::timestamptz, NULL::uuid, NULL::bigint, statement_timestamp() FROM free f
+    -- A job with a key also writes keyed_at in the scope 0, unless that was done in the last half of the window.
+    SELECT DISTINCT f.hash, 0 AS scope, f.queue_id, NULL::timestamptz AS stored_at, NULL::uuid AS partition_id, NULL::bigint AS at,
+        statement_timestamp() AS keyed_at
+    FROM free f
     WHERE f.scope <> 0 AND (
+        -- keyed_at is nearer to the present than to the start of the window, and is not in the future.
         SELECT f.since < k.keyed_at - (clock_timestamp() - k.keyed_at) AND k.keyed_at <= clock_timestamp()
         FROM queen.job_ids k WHERE k.hash = f.hash AND k.scope = 0) IS NOT TRUE
 $$;
@@ -149,7 +160,7 @@ CREATE OR REPLACE FUNCTION queen._claim_ids(p_ids queen._own_id[], p_skip_locked
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_is_new boolean;
-    v_placed tid[];
+    v_placed tid[]; -- the inserted rows that have a job's place
     v_timeout text;
     v_result text;
 BEGIN
@@ -164,6 +175,7 @@ BEGIN
             RETURN 'busy';
         END;
     END IF;
+    -- Insert the rows as if all ids were new.
     WITH wanted AS MATERIALIZED (
         SELECT * FROM queen._wanted_ids(p_ids)
     ), inserted AS (
@@ -173,12 +185,13 @@ BEGIN
         ON CONFLICT DO NOTHING
         RETURNING k.ctid AS id, k.stored_at, k.keyed_at
     )
+    -- They are new if no insert has met a row, and each id has got one. The rows that only have keyed_at do not count for that.
     SELECT count(*) = (SELECT count(*) FROM wanted) AND count(*) - count(i.keyed_at) = cardinality(p_ids),
         array_agg(i.id) FILTER (WHERE i.stored_at IS NOT NULL)
     INTO v_is_new, v_placed FROM inserted i;
     IF v_is_new THEN
         RETURN 'new';
-    ELSIF v_placed IS NOT NULL THEN
+    ELSIF v_placed IS NOT NULL THEN -- leaving out duplicates shifts the offsets, so _place_ids sets them later
         UPDATE queen.job_ids k SET stored_at = NULL, partition_id = NULL, "offset" = NULL WHERE k.ctid = ANY (v_placed);
     END IF;
     -- This is an insert too, because maintenance may have deleted a row meanwhile.

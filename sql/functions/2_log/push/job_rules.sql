@@ -12,7 +12,7 @@ $$;
 -- worker. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._needs_rules(p_rules jsonb, p_partition text, p_headers text, p_payload text) RETURNS boolean
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
-    SELECT CASE WHEN p_rules ?| '{unique,needsUniqueKey,expiresMs}' THEN true
+    SELECT CASE WHEN p_rules ?| '{unique,needsUniqueKey,expiresMs}' THEN true -- these concern every message
         WHEN p_rules ? 'parameters' AND queen._changes_call(p_rules -> 'parameters', p_payload, p_headers) THEN true
         WHEN p_rules ? 'needsPartition' THEN queen._is_default_or_spread(p_partition)
         WHEN p_rules ? 'priority' THEN p_partition = 'Default' AND strpos(coalesce(p_headers, ''), '"regent-priority"') = 0

@@ -30,13 +30,14 @@ BEGIN
         ORDER BY s.base_offset DESC
     LOOP
         EXIT WHEN r_seg.created_at < p_started_at;
+        -- An id_base is made of the segment's time and the nonce. original_created_at is that time if repair_clock_v1 has changed it.
         CONTINUE WHEN r_seg.id_base <> queen._id_base(coalesce(r_seg.original_created_at, r_seg.created_at), p_nonce);
         r_out.partition_id := r_seg.partition_id;
         r_out.base_offset := r_seg.base_offset;
         r_out.id_base := r_seg.id_base;
         r_out.created_at := r_seg.created_at;
         r_out.frames := r_seg.frames;
-        v_rows := r_out || v_rows;
+        v_rows := r_out || v_rows; -- prepended, so that the result is in offset order
     END LOOP;
     FOREACH r_out IN ARRAY v_rows
     LOOP

@@ -1,6 +1,10 @@
--- The calls of a task's own code also come from its declarations in other languages, which send the arguments by name without
--- a header. Release 9's Python sends a first argument in the same way. So an object that can be both is refused, although
--- stored_call.sql reads it by name for other producers. Later releases of Python mark such an object.
+-- An *own call* is a job that a client library has enqueued through its declaration of the task, as opposed to a plain push. Its
+-- payload is stored unchanged. stored_call.sql describes p_parameters and the headers that this file uses.
+--
+-- An own call with an object and no header can be ambiguous. Declarations in other languages send the arguments by name in this way,
+-- and release 9's Python sends a first argument in the same way. For purge(filter), {"filter": {}} can mean that filter is {}, or
+-- that it is the whole object, if its type has a member filter. Such an object is refused, although stored_call.sql reads it by name
+-- for other producers. Later releases of Python mark it with a header.
 
 -- Reports whether an object can be both for a task with these parameters. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._checks_own_calls(p_parameters jsonb) RETURNS boolean
@@ -27,10 +31,12 @@ DECLARE
     v_headers jsonb := coalesce(nullif(p_headers, 'null'), '{}');
     r record;
 BEGIN
+    -- Only an object without one of these headers can be ambiguous.
     IF NOT queen._checks_own_calls(p_parameters) OR queen._argument_type(p_payload) <> 'object'
        OR v_headers ?| '{regent-arguments,regent-first-argument,regent-infer-arguments}' THEN
         RETURN NULL;
     ELSIF NOT EXISTS ( -- most payloads need not be parsed
+        -- The text must contain one of firstMembers, a sign of encryption (authTag), or an escape that could hide either.
         SELECT FROM jsonb_array_elements(p_parameters -> 'firstMembers' || '"authTag"') n
         WHERE strpos(p_payload, n::text) > 0 OR strpos(p_payload, E'\\u') > 0
     ) THEN
@@ -64,7 +70,8 @@ BEGIN
     RETURN queen._check_own_call(v_parameters, p_payload, p_headers, p_may_refuse => false) IS NOT NULL;
 END $$;
 
--- Applies _check_own_call to the arguments of log_push_v1, and returns p_headers.
+-- Applies _check_own_call to the arguments of log_push_v1, and returns p_headers with its changes. p_own_options is true for the items
+-- that are own calls.
 CREATE OR REPLACE FUNCTION queen._check_own_pushes(
     p_tenant_id uuid, p_queues text[], p_partitions text[], p_counts integer[], p_payloads text[], p_headers text[],
     p_own_options boolean[], p_may_refuse boolean
@@ -72,7 +79,7 @@ CREATE OR REPLACE FUNCTION queen._check_own_pushes(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_task record;
-    v_ends integer[];
+    v_ends integer[]; -- by group, the position of its last item
     v_headers jsonb;
     v_grp integer;
 BEGIN
@@ -80,7 +87,7 @@ BEGIN
         SELECT d.queue, d.definition #> '{jobs,parameters}' AS parameters FROM queen.queue_definitions d
         WHERE d.tenant_id = p_tenant_id AND d.queue = ANY (p_queues) AND queen._checks_own_calls(d.definition #> '{jobs,parameters}')
     LOOP
-        IF v_ends IS NULL THEN
+        IF v_ends IS NULL THEN -- once, before the arrays are subscripted
             PERFORM queen._check_push(queen._new_push_request(p_tenant_id, p_queues, p_partitions, p_counts), p_payloads,
                 p_headers => p_headers);
             v_ends := queen._running_sums(p_counts);

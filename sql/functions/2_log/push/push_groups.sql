@@ -6,6 +6,9 @@
  * Timers that are not deduplicated pass p_message_ids and a transaction id for every message. The messages are then stored
  * under those ids.
  *
+ * The result has a row for each new segment, and rows for the duplicates and for the groups that are busy or have failed. README.md
+ * defines the terms, and 1_library/shapes/pushing_rows.sql the fields of r_push.
+ *
  * Locks:     missing queues and partitions, then partitions in id order, then the ids of jobs.
  * Raises:    QN400 for an invalid name; 40001 if a queue or partition is deleted concurrently.
  */
@@ -29,11 +32,11 @@ DECLARE
     v_groups queen._push_group[]; -- the first group of each partition
     v_later queen._push_group[];  -- the others
     v_previous_partition uuid;
-    v_task_ids uuid[]; -- including undecided queues
+    v_task_ids uuid[]; -- the ids of the queues that are tasks or undecided
     v_tids tid[];      -- for each of v_groups, its locked partition row, or NULL if that is busy
     v_position integer;
     v_busy_partitions uuid[];
-    v_own queen._own_id[];
+    v_own queen._own_id[]; -- the ids that need a row in job_ids, or NULL
     v_appended queen.push_row[];
     v_rows queen.push_row[] := '{}';
 BEGIN
@@ -54,9 +57,9 @@ BEGIN
     -- Refuse the groups with the wrong encryption, and divide the rest into v_groups and v_later.
     p_ids := queen._unless_all_null(p_ids);
     FOREACH r_group IN ARRAY v_resolved LOOP
-        CONTINUE WHEN r_group.last_item < r_group.first_item;
+        CONTINUE WHEN r_group.last_item < r_group.first_item; -- an empty group
         IF r_group.encrypted OR v_sealed[r_group.grp + 1] THEN
-            -- _push_timers has examined the payloads for which it passes NULL.
+            -- For timers, a NULL in sealed means that _push_timers has already examined the payloads.
             IF (NOT r_push.of_timers OR v_sealed[r_group.grp + 1] IS NOT NULL)
                AND queen._breaks_encryption(r_group, v_sealed[r_group.grp + 1], p_payloads) THEN
                 v_rows := array_append(v_rows, queen._unstored_row(r_group.grp, 'failed', r_group.encrypted));
@@ -92,7 +95,7 @@ BEGIN
         v_own := queen._own_ids(v_groups || v_later, r_push.partitions, r_push.is_chosen, p_ids, p_keys, r_push.deduplicates,
             p_moves => r_push.deduplicates AND NOT r_push.of_timers);
     END IF;
-    -- The ids of several passes are claimed together, so that they are locked in order, and no later pass has to wait.
+    -- v_later is written in further passes. The ids of all passes are claimed now, so that they are locked in order, and no pass waits.
     IF v_own IS NOT NULL AND v_later IS NOT NULL THEN
         IF queen._claim_ids(v_own, r_push.skip_locked) = 'busy' THEN
             RETURN v_rows || queen._busy_id_rows(v_groups || v_later, v_own);
@@ -103,7 +106,7 @@ BEGIN
     v_appended := queen._append_groups(v_groups, v_tids,
         queen._new_append_options(r_push.deduplicates, p_message_ids, p_own_ids => v_own, p_skip_locked => r_push.skip_locked),
         p_payloads, p_ids, p_keys, p_trace_ids, p_producer_subs, p_headers);
-    IF v_appended IS NULL THEN
+    IF v_appended IS NULL THEN -- another transaction has one of the ids
         RETURN v_rows || queen._busy_id_rows(v_groups || v_later, v_own);
     END IF;
     v_rows := v_rows || v_appended;
@@ -124,8 +127,8 @@ CREATE OR REPLACE FUNCTION queen._breaks_encryption(r_group queen._push_group, p
 RETURNS boolean
 LANGUAGE plpgsql IMMUTABLE AS $$
 BEGIN
-    RETURN (p_sealed <> r_group.encrypted OR r_group.encrypted
-        AND NOT queen._are_envelopes(queen._elements(p_payloads, r_group.first_item, r_group.last_item))) IS TRUE;
+    RETURN (p_sealed <> r_group.encrypted
+        OR (r_group.encrypted AND NOT queen._are_envelopes(queen._elements(p_payloads, r_group.first_item, r_group.last_item)))) IS TRUE;
 END $$;
 
 -- Returns the result for a group that was not stored: busy, or failed because its encryption does not match the
@@ -136,15 +139,20 @@ CREATE OR REPLACE FUNCTION queen._unstored_row(
     p_encrypted boolean DEFAULT NULL
 ) RETURNS queen.push_row
 LANGUAGE sql IMMUTABLE AS $$
-    SELECT ROW(p_grp, p_status, NULL, -1, NULL, NULL, 0, 0, NULL, NULL, NULL,
-        CASE WHEN p_status = 'failed' THEN 'QN409' END,
-        CASE p_encrypted
+    SELECT ROW(p_grp, p_status,
+        NULL, -1, NULL, NULL, -- partition_id, base_offset, id_base, created_at
+        0, 0, NULL, NULL, NULL, -- frames, first_item, items, item_ids, item_offsets
+        CASE WHEN p_status = 'failed' THEN 'QN409' END, -- code
+        CASE p_encrypted -- error
             WHEN true THEN 'the queue is encrypted: send its messages and jobs over HTTP, not in a transaction'
             WHEN false THEN 'the queue is not encrypted: its payloads are stored as they are'
-        END, NULL, NULL)::queen.push_row
+        END,
+        NULL, NULL -- referenced_partition, reference
+    )::queen.push_row
 $$;
 
--- Returns the result for the groups of a call that has met a locked id. Those that may have it come first, and have a code.
+-- Returns a busy row for each group of a call that has met a locked id. The groups that may have that id, because they have any
+-- of p_own, come first and have the code 55P03 (lock_not_available).
 CREATE OR REPLACE FUNCTION queen._busy_id_rows(p_groups queen._push_group[], p_own queen._own_id[]) RETURNS queen.push_row[]
 LANGUAGE plpgsql IMMUTABLE AS $$
 DECLARE

@@ -37,6 +37,7 @@ BEGIN
         GROUP BY n.pass, n.busy
         ORDER BY n.pass
     LOOP
+        -- Collect the items of this pass, and renumber its groups to refer to the shorter arrays that _pick builds from them.
         v_groups := '{}';
         v_items := '{}';
         FOREACH r_group IN ARRAY r_pass.groups LOOP

@@ -27,18 +27,19 @@ DECLARE
     r_row queen.push_row;
     v_rows queen.push_row[];
 BEGIN
+    -- 1. Read the queue. If it is missing, encrypted or undecided, phase 3 finds no partition.
     SELECT q.id, q.dedup_window_seconds, q.ever_spread, q.kind
     INTO v_queue_id, v_window, v_ever_spread, v_kind FROM queen.queues q
     WHERE q.tenant_id = r_push.tenant_id AND q.name = r_push.queues[1] AND q.deleted_at IS NULL
       AND NOT q.encryption_enabled AND q.kind <> 'undecided';
-    -- Conditions are nested, because each operator in one is set up anew in every transaction.
+    -- 2. Choose a spread partition for Default. Conditions are nested, because each operator in one is set up anew in every transaction.
     IF v_ever_spread THEN
         IF v_name = 'Default' THEN
             SELECT q.id, q.tenant_id, q.name, queen._spread_width(q.spread_partitions, q.ordered),
                    q.numbered_partitions, q.ordered
             INTO r_queue FROM queen.queues q WHERE q.id = v_queue_id;
         END IF;
-        IF r_queue.spread + r_queue.numbered > 0 THEN
+        IF r_queue.spread + r_queue.numbered > 0 THEN -- NULL unless the group is for Default
             IF current_setting('transaction_isolation') <> 'read committed' THEN
                 RETURN queen._push(r_push, p_payloads, p_ids, p_keys, p_trace_ids, p_producer_subs, p_headers);
             END IF;
@@ -54,11 +55,13 @@ BEGIN
         END IF;
     END IF;
     IF p_ids IS NOT NULL THEN
+        -- An id that the application has chosen needs a row in job_ids. A chosen partition shows that by its kind, and otherwise the
+        -- ids do.
         IF v_kind = 'task' AND coalesce(queen._is_hashed(v_number), queen._has_own_ids(p_ids)) THEN
             RETURN queen._push(r_push, p_payloads, p_ids, p_keys, p_trace_ids, p_producer_subs, p_headers);
         END IF;
     END IF;
-    -- The lookup is that of _named_partition.
+    -- 3. Lock the partition. The lookup is that of _named_partition.
     IF r_push.skip_locked THEN
         SELECT p.id, p.ctid INTO r_locked FROM queen.log_partitions p
         WHERE p.queue_id = v_queue_id AND p.name BETWEEN v_name AND v_name
@@ -71,11 +74,15 @@ BEGIN
     IF NOT FOUND OR current_setting('transaction_isolation') <> 'read committed' THEN
         RETURN queen._push(r_push, p_payloads, p_ids, p_keys, p_trace_ids, p_producer_subs, p_headers);
     END IF;
+    -- 4. Write the group.
     v_rows := queen._append_groups(
-        ARRAY[ROW(0, r_locked.id, 1, cardinality(p_payloads), v_window, false,
-            r_push.nonces[1] + coalesce(v_number, 0), NULL)::queen._push_group],
+        ARRAY[ROW(0, r_locked.id, -- grp, partition_id
+            1, cardinality(p_payloads), -- first_item, last_item
+            v_window, false, -- dedup_window_seconds, encrypted
+            r_push.nonces[1] + coalesce(v_number, 0), NULL -- nonce, task_id
+        )::queen._push_group],
         ARRAY[r_locked.ctid], queen._new_append_options(), p_payloads, p_ids, p_keys, p_trace_ids, p_producer_subs, p_headers);
-    IF v_number IS NOT NULL THEN -- as in _push_spread, every row has items
+    IF v_number IS NOT NULL THEN -- a server recognizes the rows of a spread group by their items, as in _push_spread
         FOR i IN 1..cardinality(v_rows) LOOP
             r_row := v_rows[i];
             CONTINUE WHEN r_row.items IS NOT NULL;

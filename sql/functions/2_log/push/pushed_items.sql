@@ -3,8 +3,10 @@
 CREATE OR REPLACE FUNCTION queen._pushed_items(p_rows queen.push_row[], p_counts integer[])
 RETURNS TABLE (item integer, status text, partition_id uuid, at bigint, generated_id text)
 LANGUAGE sql STABLE AS $$
-    SELECT coalesce(e.ends[r.grp], 0) + coalesce(r.items[k + 1], r.first_item + k) + 1, r.status, r.partition_id,
-        coalesce(r.item_offsets[k + 1], r.base_offset + k), queen._frame_id(r.id_base, k)::text
+    -- grp counts from 0, so ends[grp] is the number of items in the earlier groups. k numbers the items of a row, which either lists
+    -- them and their offsets, or has consecutive ones.
+    SELECT coalesce(e.ends[r.grp], 0) + coalesce(r.items[k + 1], r.first_item + k) + 1 AS item, r.status, r.partition_id,
+        coalesce(r.item_offsets[k + 1], r.base_offset + k) AS at, queen._frame_id(r.id_base, k)::text AS generated_id
     FROM (SELECT queen._running_sums(p_counts) AS ends OFFSET 0) e, unnest(p_rows) r,
         generate_series(0, coalesce(cardinality(r.items), r.frames) - 1) k
 $$;

@@ -22,6 +22,7 @@ DECLARE
     v_lowest text;
     v_highest text;
 BEGIN
+    -- Try up to 1000 frames. If they exceed 1 MiB, a second round takes those that fit.
     WHILE v_last > v_first LOOP
         v_payloads := queen._elements(p_payloads, v_first, v_last);
         v_ids := queen._elements(p_ids, v_first, v_last);
@@ -31,9 +32,11 @@ BEGIN
         FROM queen._summarize(v_payloads, v_ids, v_keys, v_id_base::text, queen._id_seed(r_group.partition_id),
             v_headers) s;
         IF v_bytes <= 1048576 THEN
-            RETURN ROW(r_group.partition_id, r_group.next_offset, v_last - v_first + 1, r_group.next_stamp, v_id_base,
-                v_bytes, r_group.cum_bytes + v_bytes, v_first, v_last, v_payloads, v_ids, v_keys, v_hashes, v_lowest,
-                v_highest, r_group.highest_id, v_headers)::queen._new_segment;
+            RETURN ROW(r_group.partition_id, r_group.next_offset, v_last - v_first + 1, -- partition_id, base_offset, frames
+                r_group.next_stamp, v_id_base, v_bytes, r_group.cum_bytes + v_bytes, -- created_at, id_base, bytes, cum_bytes
+                v_first, v_last, v_payloads, v_ids, v_keys, v_hashes,
+                v_lowest, v_highest, r_group.highest_id, -- lowest_id, highest_id, highest_earlier_id
+                v_headers)::queen._new_segment;
         END IF;
         v_last := queen._last_that_fits(p_payloads, p_ids, p_keys, v_first, v_last, p_headers);
     END LOOP;
@@ -42,12 +45,12 @@ BEGIN
         + octet_length(concat(p_ids[v_first], p_keys[v_first], p_headers[v_first]));
     v_id := coalesce(p_ids[v_first], v_id_base::text);
     v_lowest := queen._id_prefix(v_id);
-    RETURN ROW(r_group.partition_id, r_group.next_offset, 1, r_group.next_stamp, v_id_base,
+    RETURN ROW(r_group.partition_id, r_group.next_offset, 1, r_group.next_stamp, v_id_base, -- the same fields as above
         v_bytes, r_group.cum_bytes + v_bytes, v_first, v_first, ARRAY[p_payloads[v_first]],
-        CASE WHEN p_ids[v_first] IS NOT NULL THEN ARRAY[v_id] END,
+        CASE WHEN p_ids[v_first] IS NOT NULL THEN ARRAY[v_id] END, -- transaction_ids
         CASE WHEN p_keys[v_first] IS NOT NULL THEN ARRAY[p_keys[v_first]] END,
-        ARRAY[hashtextextended(v_id COLLATE "C", queen._id_seed(r_group.partition_id))], v_lowest, v_lowest,
-        r_group.highest_id,
+        ARRAY[hashtextextended(v_id COLLATE "C", queen._id_seed(r_group.partition_id))], -- hashes
+        v_lowest, v_lowest, r_group.highest_id, -- lowest_id, highest_id, highest_earlier_id
         CASE WHEN p_headers[v_first] IS NOT NULL THEN ARRAY[p_headers[v_first]] END)::queen._new_segment;
 END $$;
 
@@ -74,10 +77,12 @@ CREATE OR REPLACE FUNCTION queen._summarize(
     p_headers text[]
 ) RETURNS TABLE (bytes bigint, hashes bigint[], lowest text, highest text)
 LANGUAGE sql IMMUTABLE AS $$
+    -- The range has the first 64 characters of the ids, like _id_prefix.
     SELECT sum(f.bytes), array_agg(hashtextextended(f.id, (SELECT p_seed))), left(min(f.id), 64), left(max(f.id), 64)
     FROM (
         SELECT octet_length(u.payload) + coalesce(octet_length(u.id), 0) + coalesce(octet_length(u.key), 0)
                    + coalesce(octet_length(u.headers), 0) AS bytes,
+               -- The default is the text of _frame_id: the base with the frame's number in its last five digits.
                coalesce(u.id, (SELECT left(p_id_base, 31)) || lpad(to_hex(u.k), 5, '0')) COLLATE "C" AS id
         FROM (
             -- In the select list, unlike in FROM, these functions do not materialize their rows.

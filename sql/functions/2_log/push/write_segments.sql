@@ -7,6 +7,8 @@
  * push updates the row and leaves it settled, which saves readers a lookup and maintenance another update. The
  * timestamp of an unsettled row can be a second behind.
  *
+ * p_message_ids and p_max_times are by item, and usually NULL; _append_options in 1_library/shapes/pushing_rows.sql describes them.
+ *
  * Locks:     the caller holds the partition rows.
  */
 CREATE OR REPLACE FUNCTION queen._write_segments(
@@ -27,22 +29,27 @@ DECLARE
     r_segment queen._new_segment;
     v_segments queen._new_segment[];
     v_txns_starts bigint[]; -- for _write_hashes; NULL if the ids only rise, so that it would have nothing to do
-    v_hashed boolean[];
-    v_heads queen._new_head[];
+    v_hashed boolean[]; -- true at the first_item of each segment whose ids are found by hash; see id_index.sql
+    v_heads queen._new_head[]; -- the partition rows to update
     v_rows queen.push_row[] := '{}';
 BEGIN
+    -- 1. Divide each group into segments.
     FOREACH r_group IN ARRAY p_groups LOOP
         r_segment := queen._build_segment(r_group, p_payloads, p_ids, p_keys, p_headers);
         LOOP
             v_segments := array_append(v_segments, r_segment);
+            -- _write_hashes must examine a segment that is not above all earlier ids, or whose range may include the ids that will be
+            -- generated. It cannot include them if all its ids have the same first six characters; see _above_generated.
             IF r_segment.lowest_id <= r_segment.highest_earlier_id COLLATE "C"
-               OR r_segment.frames > 1
-                   AND NOT starts_with(r_segment.highest_id COLLATE "C", left(r_segment.lowest_id, 6)) THEN
+               OR (r_segment.frames > 1
+                   AND NOT starts_with(r_segment.highest_id COLLATE "C", left(r_segment.lowest_id, 6))) THEN
                 v_txns_starts[r_segment.first_item] := r_group.txns_start;
             END IF;
             v_rows := array_append(v_rows, ROW(r_group.grp, 'queued', r_group.partition_id, r_segment.base_offset,
-                r_segment.id_base, r_segment.created_at, r_segment.frames, r_segment.first_item - r_group.first_item,
-                NULL, NULL, NULL, NULL, NULL, NULL, NULL)::queen.push_row);
+                r_segment.id_base, r_segment.created_at, r_segment.frames,
+                r_segment.first_item - r_group.first_item, -- first_item, counted from 0 in the group
+                NULL, NULL, NULL, NULL, NULL, NULL, NULL -- items, item_ids, item_offsets, code, error, referenced_partition, reference
+            )::queen.push_row);
             EXIT WHEN r_segment.last_item = r_group.last_item;
             r_rest := queen._rest_of_group(r_group, r_segment);
             -- _build_segment tries 1000 frames first, which would copy large ones again for every segment.
@@ -52,11 +59,12 @@ BEGIN
             END IF;
             r_segment := queen._build_segment(r_rest, p_payloads, p_ids, p_keys, p_headers);
         END LOOP;
-        CONTINUE WHEN r_segment.created_at <= r_group.lazy_until;
-        v_heads := array_append(v_heads, ROW(r_group.partition_tid, r_segment.base_offset + r_segment.frames - 1,
-            r_group.next_stamp, r_segment.created_at, r_segment.cum_bytes)::queen._new_head);
+        CONTINUE WHEN r_segment.created_at <= r_group.lazy_until; -- the row of this busy partition is recent enough
+        v_heads := array_append(v_heads, ROW(r_group.partition_tid, r_segment.base_offset + r_segment.frames - 1, -- last_offset
+            r_group.next_stamp, r_segment.created_at, r_segment.cum_bytes)::queen._new_head); -- first_stamp, last_stamp, cum_bytes
     END LOOP;
 
+    -- 2. Insert the segments and their rows in the deduplication index, and announce them.
     IF v_txns_starts IS NOT NULL THEN
         v_hashed := queen._write_hashes(v_segments, v_txns_starts);
     END IF;
@@ -81,6 +89,7 @@ BEGIN
             r_segment.base_offset + r_segment.frames - 1);
     END IF;
 
+    -- 3. Update the partition rows.
     IF v_heads IS NOT NULL THEN
         PERFORM queen._record_heads(v_heads);
     END IF;
@@ -91,7 +100,7 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._record_heads(p_heads queen._new_head[]) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_until timestamptz := queen._rare_updates_until();
+    v_until timestamptz := queen._rare_updates_until(); -- in the future only while an old snapshot is open
 BEGIN
     UPDATE queen.log_partitions p
     SET last_write_at = greatest(p.last_write_at, date_trunc('second', h.last_stamp),

@@ -1,8 +1,11 @@
 -- These functions store the messages whose ids need a row in job_ids; see job_ids.sql.
 
 /*
- * Does the rest of _append_groups for groups that have ids of _own_ids. p_stored is the result of _find_stored. Returns NULL,
- * having stored nothing, if _claim_ids reports busy.
+ * Does the rest of _append_groups for a push with r_options.own_ids, the ids that the application has chosen. p_stored has, by item,
+ * the offset of an earlier message with its id in the same partition, and is NULL if there are none. Returns NULL, having stored
+ * nothing, if _claim_ids reports busy.
+ *
+ * An own id names its item by grp and position, so v_first_items[grp] + position is its subscript in the item arrays.
  *
  * Each id is claimed with the place that its job gets if the push has no duplicate, so that a row is usually written once.
  *
@@ -39,7 +42,7 @@ BEGIN
         v_offsets[r_group.grp] := r_group.next_offset;
         v_stamps[r_group.grp] := r_group.next_stamp;
     END LOOP;
-    -- The index of a partition still has the ids that their jobs have released.
+    -- 1. An id that a canceled job has released is no duplicate, although the index of its partition still has it.
     IF p_stored IS NOT NULL THEN
         FOR r IN
             SELECT v_first_items[u.grp] + u.position AS item FROM unnest(v_own) u
@@ -49,10 +52,11 @@ BEGIN
             p_stored[r.item] := NULL;
         END LOOP;
     END IF;
-    -- Claim the ids of these groups that are no duplicates so far.
+    -- 2. Claim the ids that are no duplicates so far. Those of groups that are not in p_groups have no offset, and are left out.
     v_own := ARRAY(
-        SELECT ROW(u.grp, u.position, u.queue_id, u.hash, u.scope, u.since, v_stamps[u.grp], v_partition_ids[u.grp],
-            v_offsets[u.grp] + u.position, u.id, u.partition)::queen._own_id
+        SELECT ROW(u.grp, u.position, u.queue_id, u.hash, u.scope, u.since,
+            v_stamps[u.grp], v_partition_ids[u.grp], v_offsets[u.grp] + u.position, -- stored_at, partition_id, at
+            u.id, u.partition)::queen._own_id
         FROM unnest(v_own) u WHERE v_offsets[u.grp] IS NOT NULL AND p_stored[v_first_items[u.grp] + u.position] IS NULL);
     v_claim := queen._claim_ids(v_own, r_options.skip_locked);
     IF v_claim = 'busy' THEN
@@ -72,7 +76,9 @@ BEGIN
             END LOOP;
         END IF;
     END IF;
-    IF r_options.deduplicates AND (p_stored IS NOT NULL OR cardinality(p_ids) > cardinality(v_own) AND queen._has_repeats(p_ids)) THEN
+    -- 3. Write the messages, and record their places unless the claim already has the right ones. If every item has an own id, the
+    -- claim has found any that occurs twice.
+    IF r_options.deduplicates AND (p_stored IS NOT NULL OR (cardinality(p_ids) > cardinality(v_own) AND queen._has_repeats(p_ids))) THEN
         v_rows := queen._write_without_duplicates(p_groups, p_stored, p_payloads, p_ids, p_keys, p_trace_ids, p_producer_subs,
             p_headers, v_stored_in);
         PERFORM queen._place_ids(v_own, v_rows);
@@ -81,6 +87,7 @@ BEGIN
             r_options.message_ids, p_headers);
         PERFORM queen._place_ids(v_own, v_rows) WHERE v_claim <> 'new';
     END IF;
+    -- 4. Replace the scheduled jobs with the same ids. _own_ids sets the field id only if the push should do so.
     IF v_own[1].id IS NOT NULL THEN
         PERFORM queen._move_scheduled(v_own);
     END IF;
@@ -94,19 +101,21 @@ CREATE OR REPLACE FUNCTION queen._repeats_across_groups(
 ) RETURNS TABLE (item integer, partition_id uuid, at bigint)
 LANGUAGE plpgsql IMMUTABLE AS $$
 DECLARE
-    v_items integer[];
-    v_originals queen._own_id[];
+    v_items integer[]; -- the repeats
+    v_originals queen._own_id[]; -- for each of them, the first item with its id
     v_offsets bigint[] := array_fill(NULL::bigint, ARRAY[cardinality(p_ids)]); -- by item
     v_item integer;
     r_original queen._own_id;
     r record;
 BEGIN
+    -- An item repeats the first one with its id if it is deduplicated at all, and either of them has the scope 0.
     SELECT array_agg(p_first_items[x.grp] + x.position), array_agg(x.first) INTO v_items, v_originals
     FROM (SELECT u.*, first_value(u) OVER (PARTITION BY u.hash ORDER BY u.grp, u.position) AS first FROM unnest(p_own) u) x
     WHERE x.since IS NOT NULL AND x.grp <> (x.first).grp AND 0 IN (x.scope, (x.first).scope);
     IF v_items IS NULL THEN
         RETURN;
     END IF;
+    -- Compute the offset that each item gets once the repeats are left out. Any value, here -1, marks an item as a duplicate.
     FOREACH v_item IN ARRAY v_items LOOP
         p_stored[v_item] := -1;
     END LOOP;
@@ -137,7 +146,7 @@ BEGIN
     FULL JOIN ( -- FULL rules out a nested loop
         SELECT r.grp, coalesce(r.items[n + 1], r.first_item + n) AS position, r.base_offset + n AS at
         FROM unnest(p_rows) r, generate_series(0, r.frames - 1) n OFFSET 0) m ON m.grp = u.grp AND m.position = u.position
-    WHERE num_nonnulls(u.grp, m.grp) = 2
+    WHERE num_nonnulls(u.grp, m.grp) = 2 -- only the matches, as in an inner join
     ORDER BY u.hash, u.scope, m.at DESC
     ON CONFLICT (hash, scope) DO UPDATE
     SET checked_at = excluded.checked_at, stored_at = excluded.stored_at, partition_id = excluded.partition_id, "offset" = excluded."offset"

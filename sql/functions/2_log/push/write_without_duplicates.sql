@@ -27,16 +27,20 @@ DECLARE
     v_starts integer[];         -- by group, the position of its first item; only for groups with duplicates
     v_duplicates queen.push_row[] := '{}'; -- first_item is the position of the group's first item
     v_rows queen.push_row[] := '{}';
-    v_done integer := 0;
+    v_done integer := 0; -- the elements of v_kept that the rows so far account for
     v_item integer;
 BEGIN
+    -- 1. Set the duplicates of each group aside, and renumber the group to refer to the kept items only.
     FOR r_split IN SELECT * FROM queen._split_duplicates(p_groups, p_stored, p_ids)
     LOOP
         r_group := p_groups[r_split.n];
         IF r_split.duplicates IS NOT NULL THEN
             v_starts[r_group.grp] := r_group.first_item - 1;
-            v_duplicates := array_append(v_duplicates, ROW(r_group.grp, 'duplicate', r_group.partition_id, -1, NULL,
-                NULL, 0, r_group.first_item - 1, r_split.duplicates, NULL, r_split.originals, NULL, NULL, NULL, NULL)::queen.push_row);
+            v_duplicates := array_append(v_duplicates, ROW(r_group.grp, 'duplicate', r_group.partition_id,
+                -1, NULL, NULL, 0, -- base_offset, id_base, created_at, frames
+                r_group.first_item - 1, r_split.duplicates, NULL, r_split.originals, -- first_item, items, item_ids, item_offsets
+                NULL, NULL, NULL, NULL -- code, error, referenced_partition, reference
+            )::queen.push_row);
         END IF;
         CONTINUE WHEN r_split.kept IS NULL;
         r_group.first_item := cardinality(v_kept) + 1;
@@ -47,6 +51,7 @@ BEGIN
         v_groups := array_append(v_groups, r_group);
     END LOOP;
 
+    -- 2. Write the kept items. In a group with duplicates they need not be consecutive, so its rows list them.
     FOREACH r_row IN ARRAY queen._write_segments(v_groups, queen._pick(p_payloads, v_kept), queen._pick(p_ids, v_kept),
         queen._pick(p_keys, v_kept), queen._pick(p_trace_ids, v_kept), queen._pick(p_producer_subs, v_kept), p_message_ids => NULL,
         p_headers => queen._pick(p_headers, v_kept))
@@ -58,11 +63,16 @@ BEGIN
         v_done := v_done + r_row.frames;
         v_rows := array_append(v_rows, r_row);
     END LOOP;
+    -- 3. Add a row for the duplicates of each group and each partition that has their originals.
     RETURN v_rows || ARRAY(
-        SELECT ROW(d.grp, 'duplicate', d.stored_in, -1, NULL, NULL, 0, 0, array_agg(d.item),
-            array_agg(queen._message_id_at(d.stored_in, d.at)),
-            array_agg(d.at), NULL, NULL,
-                CASE WHEN d.stored_in <> d.partition_id THEN queen._partition_name(d.stored_in) END, NULL)::queen.push_row
+        SELECT ROW(d.grp, 'duplicate', d.stored_in,
+            -1, NULL, NULL, 0, 0, -- base_offset, id_base, created_at, frames, first_item
+            array_agg(d.item), -- items
+            array_agg(queen._message_id_at(d.stored_in, d.at)), -- item_ids
+            array_agg(d.at), NULL, NULL, -- item_offsets, code, error
+            CASE WHEN d.stored_in <> d.partition_id THEN queen._partition_name(d.stored_in) END, -- referenced_partition
+            NULL -- reference
+        )::queen.push_row
         FROM (
             SELECT g.ordinality, g.grp, g.partition_id, u.item, u.at,
                 coalesce(p_stored_in[g.first_item + u.item + 1], g.partition_id) AS stored_in
@@ -83,10 +93,11 @@ BEGIN
     WITH marked AS (
         SELECT g.ordinality AS n, i - 1 AS item, i - g.first_item AS item_in_group, g.next_offset,
                p_ids[i] COLLATE "C" AS id, p_stored[i] AS stored,
-               p_ids[i] IS NULL OR p_stored[i] IS NULL
-                   AND i = min(i) OVER (PARTITION BY g.ordinality, p_ids[i] COLLATE "C") AS keep
+               -- An item is kept if it has no id, or if its id is new and this is the first item of the group with it.
+               p_ids[i] IS NULL OR (p_stored[i] IS NULL
+                   AND i = min(i) OVER (PARTITION BY g.ordinality, p_ids[i] COLLATE "C")) AS keep
         FROM unnest(p_groups) WITH ORDINALITY g, generate_series(g.first_item, g.last_item) i
-    ), numbered AS (
+    ), numbered AS ( -- at is the offset that a kept item gets
         SELECT m.*, m.next_offset - 1 + count(*) FILTER (WHERE m.keep) OVER (PARTITION BY m.n ORDER BY m.item) AS at
         FROM marked m
     )

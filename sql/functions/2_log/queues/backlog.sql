@@ -1,7 +1,8 @@
 /*
- * Returns the backlog of each partition of a queue for the groups that _counted_positions defines. With
- * p_skip_finished it leaves out those that _unfinished_partitions does, which have nothing pending for a
- * subscribed group. With p_sample it has only that many, which _sample_partitions chooses.
+ * Returns the backlog of each partition of a queue for p_group. If that is NULL, the slowest named group decides, and queue mode
+ * (the consumers without a group) only where no named group reads; _counted_positions defines this. With p_skip_finished it leaves
+ * out the ranges of partitions that are known to have nothing pending (../counting/ranges.sql). With p_sample it has only that
+ * many partitions, which _sample_partitions chooses.
  *
  * Isolation: any; one statement.
  * Bounds:    partitions x groups rows, the open messages, one segment lookup per unsettled partition, and
@@ -19,20 +20,23 @@ LANGUAGE sql STABLE AS $$
     )
     SELECT
         counted.id, counted.queue_id, counted.name, counted.created_at, counted.log_start, counted.head_offset, counted.head_stamp,
-        greatest(counted.head_offset - counted.log_start + 1 - counted.removed_frames, 0),
-        counted.done + 1,
+        greatest(counted.head_offset - counted.log_start + 1 - counted.removed_frames, 0) AS total,
+        counted.done + 1 AS next_offset,
         counted.pending,
-        least(counted.leased, counted.pending)
+        least(counted.leased, counted.pending) AS processing
     FROM (
         SELECT
             head.*, cursors.leased + coalesce((slowest.open).processing, 0) AS leased, unread.done, unread.pending
         FROM (
+            -- The arguments select one of the three branches.
             SELECT * FROM queen.partition_head x WHERE x.queue_id = p_queue_id AND NOT p_skip_finished AND p_sample IS NULL
             UNION ALL
             SELECT * FROM queen._unfinished_partitions(p_queue_id) WHERE p_skip_finished AND p_sample IS NULL
             UNION ALL
             (SELECT * FROM queen._sample_partitions(p_queue_id, p_group, '{}', p_sample) WHERE p_sample IS NOT NULL LIMIT p_sample)
         ) head
+        -- The partition's cursors. committed is the lowest of the named groups, or else that of queue mode, or else -1 for nothing
+        -- read. started counts the subscribed groups that have a cursor.
         CROSS JOIN LATERAL (
             SELECT
                 coalesce(
@@ -47,6 +51,7 @@ LANGUAGE sql STABLE AS $$
             WHERE c.partition_id = head.id
               AND (p_group IS NULL OR c.consumer_group = p_group COLLATE "C")
         ) cursors
+        -- If a subscribed group has no cursor, the more expensive _counted_positions must tell where it would start.
         CROSS JOIN LATERAL (
             SELECT
                 CASE WHEN cursors.started = (SELECT cardinality(s.groups) FROM subscribed s) THEN cursors.committed
@@ -61,7 +66,8 @@ LANGUAGE sql STABLE AS $$
     ) counted
 $$;
 
--- Returns one row. A table function is inlined into its caller; a scalar one would start an executor for each call.
+-- Returns the time of the first stored message at or after an offset, or NULL.
+-- The result is one row. A table function is inlined into its caller; a scalar one would start an executor for each call.
 CREATE OR REPLACE FUNCTION queen._oldest_pending_at(
     p_partition_id uuid,
     p_log_start bigint,
@@ -93,6 +99,7 @@ COMMENT ON FUNCTION queen._oldest_pending_at(uuid, bigint, bigint) IS
 /*
  * Counts the messages after offset p_done. This is offset arithmetic unless compaction has removed frames. STABLE
  * allows inlining.
+ * p_removed is the partition's removed_frames: the messages between its log start and head that no longer exist.
  *
  * Bounds:    constant without compaction or if nothing was consumed; otherwise as _frames_after.
  */
@@ -114,6 +121,7 @@ $$;
  * Counts the frames after an offset in a compacted partition. If more than 10000 segments follow, returns an upper
  * bound: the smaller of the distance to the head and the partition's total. If last_gap is known, only the segments up to
  * it are read, and the result is exact.
+ * last_gap is an offset above which no message has been removed.
  *
  * Bounds:    10001 segment rows or those up to last_gap, and one array of offsets.
  */
@@ -129,6 +137,7 @@ LANGUAGE sql STABLE COST 10000 AS $$
     SELECT CASE WHEN count(*) <= 10000 OR (SELECT g.last_gap FROM gap g) IS NOT NULL THEN p_head - p_done - coalesce(sum(x.removed), 0)
                 ELSE least(p_head - p_done, p_head - p_log_start + 1 - p_removed) END::bigint
     FROM (
+        -- The frames after p_done that each segment has lost. offsets lists the remaining ones, and is NULL if it has lost none.
         SELECT CASE WHEN s.offsets IS NULL THEN 0
                     WHEN s.base_offset > p_done THEN s.end_offset - s.base_offset + 1 - s.frames
                     ELSE s.end_offset - p_done
@@ -140,7 +149,7 @@ LANGUAGE sql STABLE COST 10000 AS $$
             ORDER BY x.base_offset DESC LIMIT 1))
           AND s.base_offset <= (SELECT coalesce(g.last_gap, p_head) FROM gap g)
         ORDER BY s.base_offset DESC
-        LIMIT (SELECT 10001 FROM gap g WHERE g.last_gap IS NULL)
+        LIMIT (SELECT 10001 FROM gap g WHERE g.last_gap IS NULL) -- NULL, and so no limit, if last_gap is known
     ) x
 $$;
 

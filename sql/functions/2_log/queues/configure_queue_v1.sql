@@ -23,7 +23,7 @@ DECLARE
     v_timeout text := queen._limit_lock_wait();
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_columns jsonb;
-    v_known boolean;
+    v_known boolean; -- the queue existed before the dry run
     v_result jsonb;
 BEGIN
     PERFORM queen._require_read_committed();
@@ -32,7 +32,7 @@ BEGIN
         PERFORM queen._raise('QN400', format('mode must be "merge" or "replace", got %s', to_json(left(p_mode, 64))),
             'mode');
     END IF;
-    v_columns := queen._parse_options(p_options, coalesce(p_mode = 'replace', false));
+    v_columns := queen._parse_options(p_options, p_fill => coalesce(p_mode = 'replace', false));
     IF NOT coalesce(p_dry_run, false) THEN
         v_result := queen._configure_queue(p_queue, v_tenant, v_columns, coalesce(p_options, '{}'));
         v_timeout := set_config('lock_timeout', v_timeout, true);
@@ -82,12 +82,13 @@ DECLARE
     r_before queen.queues;
     v_is_new boolean := false;
 BEGIN
-    -- Groups are locked before queues. The later call registers any that a concurrent change has added.
+    -- 1. If the labels (namespace and task) change, register the groups that subscribe to the new ones. This comes first, because
+    -- groups are locked before queues. The later call registers any that a concurrent change has added.
     PERFORM queen._register_label_groups(n, p_is_new => false)
     FROM queen.queues q, jsonb_populate_record(q, p_columns) n
     WHERE q.tenant_id = p_tenant_id AND q.name = p_queue COLLATE "C" AND q.deleted_at IS NULL
       AND (coalesce(n.namespace, ''), coalesce(n.task, '')) <> (q.namespace, q.task);
-    -- An attempt fails only if the queue that conflicted with the insert has since been deleted.
+    -- 2. Lock the row, or insert it. An attempt fails only if the queue that conflicted with the insert has since been deleted.
     FOR v_round IN 1..3 LOOP
         SELECT q.* INTO r_queue
         FROM queen.queues q
@@ -100,6 +101,7 @@ BEGIN
         RETURNING * INTO r_queue;
         IF FOUND THEN
             v_is_new := true;
+            -- A new queue gets the defaults of the catalog, and stays encrypted if a deleted one with its name was.
             v_columns := queen._parse_options(p_options => NULL, p_fill => true) || v_columns;
             r_queue.encryption_enabled := queen._keep_encryption(r_queue);
             IF r_queue.encryption_enabled AND p_options -> 'encryptionEnabled' IS DISTINCT FROM 'false' THEN
@@ -113,11 +115,13 @@ BEGIN
             to_json(p_queue)));
     END IF;
 
+    -- 3. Store the options.
     r_before := r_queue;
     IF p_options IS NOT NULL THEN
         v_columns := v_columns || queen._note_set_options(r_queue, p_columns, p_options);
     END IF;
     r_queue := queen._store_options(r_queue, v_columns || queen._hook_encryption(r_queue, p_options));
+    -- 4. Apply their consequences: the queue's kind, its feed, order and partitions, its groups and its encryption.
     IF v_is_new AND EXISTS (SELECT FROM queen.queue_definitions d WHERE d.tenant_id = p_tenant_id AND d.queue = p_queue) THEN
         PERFORM queen._make_task(r_queue); -- the producers of a deleted task may still be running
     ELSIF r_queue.kind = 'undecided' AND (r_queue.numbered_partitions > 0 OR r_queue.cleanup_policy <> 'delete') THEN
@@ -137,6 +141,7 @@ BEGIN
         PERFORM queen._register_label_groups(r_queue, v_is_new);
     END IF;
     PERFORM queen._configure_encryption(r_queue) WHERE r_queue.encryption_enabled <> r_before.encryption_enabled;
+    -- 5. Describe the result. The member warnings is left out if there are none.
     RETURN jsonb_build_object(
         'configured', true,
         'queueId', r_queue.id,

@@ -1,5 +1,8 @@
 /*
- * Makes the undecided queues of a push tasks if their groups have jobs that p_own_options marks. A client sends its
+ * Turns a missing or undecided queue into a task if a push has a job for it from the task's own code. p_own_options is true for
+ * those messages. p_queues and p_counts have an element for each run of messages, as in log_push_v1.
+ *
+ * A client sends its
  * definition first, but the task may have been deleted and forgotten since, and its job must not turn the name into a log.
  *
  * Locks:     the rows of the undecided queues, in name order. With p_skip_locked, it gives up after 50 ms; the push then finds
@@ -10,7 +13,7 @@ CREATE OR REPLACE FUNCTION queen._decide_marked(p_tenant_id uuid, p_queues text[
 RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_end integer := 0;
+    v_end integer := 0; -- the position of the current run's last message
     v_seen text[] := '{}';
     v_undecided text[];
     v_timeout text := current_setting('lock_timeout');

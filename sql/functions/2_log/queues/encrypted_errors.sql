@@ -13,6 +13,7 @@ BEGIN
         WHERE q.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = p_partition_id)) IS NOT TRUE THEN
         RETURN p_error;
     END IF;
+    -- The type is a prefix such as "ValueError: ". An error is kept if that is all of it, or if a server has encrypted the rest.
     v_type := coalesce(regexp_substr(p_error COLLATE "C", '^(?:[0-9A-Za-z_.<>]*(?:Error|Exception)|panic)(?:: |$)'), '');
     RETURN CASE WHEN queen._readable_error(p_error) IN (v_type, v_type || '<encrypted>') THEN p_error
         ELSE v_type || '[not stored, because only a server with the key can encrypt it]' END;

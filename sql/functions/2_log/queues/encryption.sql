@@ -12,12 +12,14 @@ BEGIN
     PERFORM queen._raise('QN400', format('queue %s cannot be encrypted while it has a plaintext %s, such as %s; %s, or use a new queue',
         to_json(r_queue.name), w.kind, to_json(w.name), w.remedy), 'encryptionEnabled')
     FROM (
+        -- A schedule with a definition is the cron of a task. It is an obstacle only if its payload contains text.
         SELECT 'schedule', s.name, CASE WHEN s.definition IS NULL THEN 'delete its schedules and set them again afterwards'
             ELSE 'remove the text from the payload of the task''s cron' END
         FROM queen.schedules s
         WHERE s.tenant_id = r_queue.tenant_id AND s.queue = r_queue.name AND NOT s.encrypted
           AND (s.definition IS NULL OR queen._has_text(s.definition -> 'payload'))
         UNION ALL
+        -- Any timer that is not from a definition must be marked as encrypted, and have the form of an encrypted payload.
         SELECT 'timer or delayed job', t.timer_key, 'wait until all have fired, cancel them and set them again afterwards'
         FROM queen.log_timers t
         WHERE t.tenant_id = r_queue.tenant_id AND t.queue = r_queue.name AND t.from_definition IS NOT TRUE
@@ -48,7 +50,7 @@ DECLARE
 BEGIN
     UPDATE queen.queues h SET encryption_enabled = p_enabled
     WHERE h.tenant_id = p_tenant_id AND h.name = p_hook COLLATE "C" AND h.deleted_at IS NULL
-      AND h.records_completions AND h.encryption_enabled <> p_enabled
+      AND h.records_completions AND h.encryption_enabled <> p_enabled -- records_completions: a task has defined the queue
     RETURNING h.* INTO r_hook;
     IF FOUND THEN
         PERFORM queen._note_encryption(r_hook);
@@ -75,7 +77,8 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT substring(p_queue FROM '^(.*)[.]on_(?:failure|cancel)$')
 $$;
 
--- Returns the column value that keeps a hook of an encrypted task encrypted. Raises QN400 if p_options turns that off.
+-- Returns the column value that keeps a hook of an encrypted task encrypted, or {} for any other queue. Raises QN400 if p_options
+-- turns that off.
 CREATE OR REPLACE FUNCTION queen._hook_encryption(r_queue queen.queues, p_options jsonb) RETURNS jsonb
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN

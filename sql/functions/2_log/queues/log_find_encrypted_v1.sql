@@ -22,7 +22,7 @@ BEGIN
     SELECT q.name COLLATE "default", u.id FROM unnest(p_partition_ids) u (id) CROSS JOIN LATERAL (
         SELECT x.name, x.tenant_id, x.encryption_enabled, x.was_encrypted FROM queen.queues x
         WHERE x.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = u.id) OFFSET 0) q
-    WHERE (q.encryption_enabled OR p_or_formerly AND q.was_encrypted) AND q.tenant_id = v_tenant;
+    WHERE (q.encryption_enabled OR (p_or_formerly AND q.was_encrypted)) AND q.tenant_id = v_tenant;
 END $$;
 COMMENT ON FUNCTION queen.log_find_encrypted_v1(text[], uuid[], uuid, boolean) IS
 'Returns those of the given queues and partitions whose payloads a server must encrypt.';

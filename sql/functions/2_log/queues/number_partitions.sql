@@ -56,6 +56,7 @@ BEGIN
         WHERE p.queue_id = r_queue.id AND p.name = 'Default';
         RETURN;
     END IF;
+    -- Find a partition that is not among the numbered ones. The error names Default only if there is no other.
     SELECT n INTO v_other FROM unnest(v_names) n
     WHERE (queen._partition_number(n) < r_queue.numbered_partitions) IS NOT TRUE
     ORDER BY n = 'Default', n COLLATE "C"

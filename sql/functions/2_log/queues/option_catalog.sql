@@ -1,5 +1,8 @@
 -- Defines the queue options for all code that parses, defaults, stores or displays them. README.md describes
 -- how to add one.
+--
+-- A kind gives the JSON type, the bounds and the pattern outside which a value is refused. demand completes the error "... must be".
+-- A valid value beyond clamp_below or clamp_above is changed to that bound. A quiet option is shown only if it is not at its default.
 CREATE OR REPLACE FUNCTION queen._option_catalog() RETURNS SETOF queen.option_row
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     WITH kind (name, json_type, low, high, pattern, demand) AS (
@@ -27,8 +30,8 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     )
     SELECT
         o.pos, o.key, o.column_name, k.json_type, o.default_value::jsonb,
-        k.low::bigint, k.high::bigint, o.clamp_below::bigint, o.clamp_above::bigint, k.pattern, k.demand, o.pos > 21
-    FROM (VALUES
+        k.low::bigint, k.high::bigint, o.clamp_below::bigint, o.clamp_above::bigint, k.pattern, k.demand, o.pos > 21 AS quiet
+    FROM (VALUES -- pos, key, column_name, kind, default_value, clamp_below, clamp_above
         (1, 'namespace', 'namespace', 'label', '""', NULL, NULL),
         (2, 'task', 'task', 'label', '""', NULL, NULL),
         (3, 'priority', 'priority', 'int', '0', NULL, NULL),

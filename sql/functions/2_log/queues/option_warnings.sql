@@ -7,7 +7,7 @@ RETURNS SETOF record
 LANGUAGE sql IMMUTABLE AS $$
     SELECT d.keys, d.needs, d.unless
     FROM (SELECT '{retentionSeconds,completedRetentionSeconds,retentionBytes,retentionMessages}'::text[]) l (limits),
-        LATERAL (VALUES
+        LATERAL (VALUES -- keys, needs, whether the keys have an effect, unless
             (ARRAY['deadLetterQueue'], ARRAY['dlqAfterMaxRetries'], NOT r_queue.dlq_after_max_retries,
                 'dlqAfterMaxRetries is false too: dead letters are still stored'),
             ('{dlqAfterMaxRetries}', '{deadLetterQueue}', NOT r_queue.dead_letter_queue,
@@ -37,6 +37,7 @@ BEGIN
     RETURN (
         SELECT jsonb_agg(w.text ORDER BY w.key COLLATE "C", w.text COLLATE "C")
         FROM (
+            -- Numbers that are not enforced as they were given.
             SELECT o.key, CASE
                 WHEN o.key = 'retryDelay' THEN 'retryDelay is stored but not enforced; use retryBackoffMs'
                 WHEN o.key = 'ttl' THEN 'ttl is stored but not enforced; use retentionSeconds'
@@ -48,6 +49,7 @@ BEGIN
             FROM queen._option_catalog() o, LATERAL (SELECT p_options -> o.key) v (value)
             WHERE jsonb_typeof(v.value) = 'number' AND v.value <> o.default_value
             UNION ALL
+            -- Options that are not at their default, and depend on another that is not set.
             SELECT o.key, format('%s has no effect unless %s', o.key, u.unless)
             FROM queen._unmet_options(r_queue) u
             JOIN queen._option_catalog() o ON o.key = ANY (u.keys)

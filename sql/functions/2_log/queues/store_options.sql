@@ -12,7 +12,7 @@ CREATE OR REPLACE FUNCTION queen._store_options(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_names text := (SELECT string_agg(format('%I', o.column_name), ', ') FROM queen._option_catalog() o);
-    r_queue queen.queues := jsonb_populate_record(p_queue, p_columns);
+    r_queue queen.queues := jsonb_populate_record(p_queue, p_columns); -- the row with the new values
 BEGIN
     r_queue.namespace := coalesce(r_queue.namespace, '');
     r_queue.task := coalesce(r_queue.task, '');

@@ -17,7 +17,7 @@ BEGIN
         WHEN pg_is_in_recovery() OR current_setting('synchronous_commit') IN ('off', 'local') THEN 0
         ELSE queen._required_standbys(current_setting('synchronous_standby_names'))
     END;
-    -- Base backups and logical subscribers are not standbys, unless commits wait for them.
+    -- Base backups are not standbys. Nor are logical subscribers, which have a database (datid), unless commits wait for them.
     SELECT count(*),
            count(*) FILTER (WHERE coalesce(s.sync_state IN ('sync', 'quorum'), r_out.required_standbys > 0)),
            max(CASE WHEN s.replay_lsn >= s.sent_lsn AND s.state = 'streaming' THEN 0
@@ -32,7 +32,7 @@ BEGIN
     FROM pg_catalog.pg_stat_activity a
     WHERE a.wait_event_type = 'IPC' AND a.wait_event = 'SyncRep';
     r_out.commits_blocked := CASE
-        WHEN r_out.synchronous_standbys < r_out.required_standbys THEN true
+        WHEN r_out.synchronous_standbys < r_out.required_standbys THEN true -- too few are connected
         WHEN r_out.required_standbys > 0 AND v_oldest < clock_timestamp() - interval '10 seconds'
             THEN queen._standbys_are_stalled(r_out.required_standbys, v_oldest)
         ELSE false
@@ -53,6 +53,7 @@ COMMENT ON FUNCTION queen.get_replication_v1() IS
 'owner of the functions needs pg_read_all_stats for complete figures.';
 
 -- Returns how many standbys a value of synchronous_standby_names makes a commit wait for.
+-- For example, 'ANY 2 (a, b, c)' gives 2, and the plain list 'a, b' gives 1.
 CREATE OR REPLACE FUNCTION queen._required_standbys(p_names text) RETURNS integer
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT CASE WHEN p_names = '' THEN 0

@@ -10,7 +10,7 @@ BEGIN
     IF pg_is_in_recovery() THEN
         RETURN coalesce((SELECT r.received_tli FROM pg_catalog.pg_stat_wal_receiver r), 0);
     END IF;
-    RETURN ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::bigint;
+    RETURN ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::bigint; -- a WAL file's name begins with it
 EXCEPTION WHEN insufficient_privilege OR undefined_function OR feature_not_supported
     OR object_not_in_prerequisite_state THEN
     RETURN 0; -- a managed service may withhold these functions

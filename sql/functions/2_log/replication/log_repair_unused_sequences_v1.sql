@@ -13,8 +13,8 @@ BEGIN
     PERFORM queen._require_whole_server();
     IF pg_is_in_recovery() THEN
         RETURN false;
-    ELSIF pg_sequence_last_value('queen.kv_version_seq') IS NULL AND EXISTS (SELECT FROM queen.kv)
-       OR pg_sequence_last_value('queen.log_partitions_id_seq') IS NULL AND EXISTS (SELECT FROM queen.log_partitions) THEN
+    ELSIF (pg_sequence_last_value('queen.kv_version_seq') IS NULL AND EXISTS (SELECT FROM queen.kv))
+       OR (pg_sequence_last_value('queen.log_partitions_id_seq') IS NULL AND EXISTS (SELECT FROM queen.log_partitions)) THEN
         PERFORM queen.repair_sequences_v1();
         RETURN true;
     END IF;

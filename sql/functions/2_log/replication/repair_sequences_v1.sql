@@ -1,6 +1,7 @@
 /*
  * Returns every sequence of Regent. It is behind its data if its last value is below stored. safe_value is also above
  * the values that were drawn for rows that no longer exist. consequence is for the doctor.
+ * It says what can go wrong while the sequence is behind. A row with three NULLs is a sequence that needs no repair.
  *
  * Bounds:    one scan of the keys and of the timers.
  */
@@ -14,11 +15,12 @@ LANGUAGE sql VOLATILE AS $$
            'versions of keys repeat, so a write that expects an old version can succeed'
     FROM queen.kv k
     UNION ALL
-    -- The margin passes the timers that have fired. Without any timer, the sequence starts at random, as at first.
+    -- The margin of 2^32 passes the timers that have fired. Without any timer, the sequence starts at random, as at first.
     SELECT 'queen.log_timers_id_seq', t.highest,
            least(coalesce(t.highest + 4294967296, queen._draw_nonce() / 2), queen._max_nonce()),
            'timers with the same time can fire out of order or get the same message id'
     FROM (
+        -- A timer's message id has the sequence's value as its nonce: the 42 bits above the lowest 20.
         SELECT max((('x' || right(encode(uuid_send(x.message_id), 'hex'), 16))::bit(64)::bigint >> 20) & queen._max_nonce())
         FROM queen.log_timers x
     ) t (highest)
@@ -40,7 +42,7 @@ LANGUAGE sql VOLATILE AS $$
     SELECT 'queen.cancellation_count', NULL, NULL, NULL -- only its changes matter
     UNION ALL
     -- Concurrent marks can leave the floor slightly behind; see _raise_clock_floor.
-    SELECT 'queen.clock_floor', m.newest - 1000000, m.newest,
+    SELECT 'queen.clock_floor', m.newest - 1000000, m.newest, -- in microseconds, so a second is tolerated
            'if the clock steps back, a push above READ COMMITTED can get a timestamp that readers have passed'
     FROM (SELECT (extract(epoch FROM max(x.marked_at)) * 1000000)::bigint FROM queen.clock_marks x) m (newest)
     UNION ALL
