@@ -33,7 +33,7 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
 $$;
 
 -- Reports whether a filter on errors asks for more than a type, which is all that the database can read of an encrypted error.
--- "ValueError" and "ValueError:" do not, and "disk full" does.
+-- The result is false for "ValueError" and "ValueError:", and true for "disk full".
 CREATE OR REPLACE FUNCTION queen._reads_error_text(p_part text) RETURNS boolean
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT coalesce(p_part COLLATE "C" !~ '^(?:[0-9A-Za-z_.<>]*(?:Error|Exception|: ?))?$', false)

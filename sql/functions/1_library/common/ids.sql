@@ -27,9 +27,8 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT coalesce(p_message_ids[p_k + 1], queen._frame_id(p_id_base, p_k))
 $$;
 
--- Returns the first 64 bits of a UUIDv7 in hex: milliseconds, version, microseconds. A float represents whole
--- microseconds until the year 2255 and costs half as much as numeric.
--- 28672 is 0x7000, the version.
+-- Returns the first 64 bits of a UUIDv7 in hex: milliseconds, version, microseconds. A float represents whole microseconds until the
+-- year 2255 and costs half as much as numeric. 28672 is 0x7000, the version.
 CREATE OR REPLACE FUNCTION queen._uuid_head(p_stamp timestamptz) RETURNS text
 LANGUAGE sql STABLE PARALLEL SAFE AS $$
     SELECT lpad(to_hex(((date_part('epoch', p_stamp) * 1000000::float8)::bigint / 1000 << 16) | 28672::bigint

@@ -4,9 +4,9 @@
 /*
  * Counts a lock and returns true, unless p_limit locks have been counted already.
  *
- * All kinds of locks share the count. Those that a pop takes later have a higher limit, so that the earlier ones always
- * leave some: 16 for scan watermarks, 32 for registrations and new cursors, and 48 for new slots.
- * A push that creates pooled partitions has the limit 64.
+ * All kinds of locks share the count. Those that a pop takes later have a higher limit, so that the earlier ones always leave some:
+ * 16 for scan watermarks, 32 for registrations and new cursors, and 48 for new slots. A push that creates pooled partitions has the
+ * limit 64.
  */
 CREATE OR REPLACE FUNCTION queen._count_lock(p_limit integer) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$

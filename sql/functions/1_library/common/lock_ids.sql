@@ -1,5 +1,5 @@
--- This file defines all advisory lock ids. Each function only computes an id, and its comment says what the lock is for. The last
--- argument of a hash is a seed, whose value only keeps the kinds of locks apart. A lock that is *only tried* is never waited for.
+-- This file defines all advisory lock ids. Each function only computes an id, and its comment says what the lock is for. The constant
+-- seeds of the hashes only keep the kinds of locks apart. A lock that is *only tried* is never waited for.
 --
 -- The locks are transaction-level, except 'schema', which db/migrate takes as a session lock, and the tests of _is_locked.
 

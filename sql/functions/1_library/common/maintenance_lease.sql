@@ -1,8 +1,8 @@
 -- A *task* in this file is a maintenance loop, which a server claims for a limited time so that no other runs it.
 
--- Returns the duration of such a claim: 3 seconds to 30 minutes with p_renews, and otherwise 1 to 30 minutes.
--- A holder that renews continuously gets 1.5 periods, so an instance that
--- polls every tenth of a period takes over within two periods of a failure. Other holders get a longer lease.
+-- Returns the duration of such a claim: 3 seconds to 30 minutes with p_renews, and otherwise 1 to 30 minutes. A holder that renews
+-- continuously gets 1.5 periods, so an instance that polls every tenth of a period takes over within two periods of a failure. Other
+-- holders get a longer lease.
 CREATE OR REPLACE FUNCTION queen._maintenance_lease_ms(
     p_period_ms bigint,
     p_renews boolean

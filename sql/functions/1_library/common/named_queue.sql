@@ -1,6 +1,6 @@
--- Returns the number of partitions among which keys and transaction ids are spread, given the options spreadPartitions
--- and ordered. Deduplication depends on the default never changing. The function is inlined.
--- p_spread is 0 if the option is not set. An ordered queue is then not spread, and the result is 0. An unordered one has four.
+-- Returns the number of partitions among which keys and transaction ids are spread, given the options spreadPartitions and ordered.
+-- Deduplication depends on the default never changing. The function is inlined. p_spread is 0 if the option is not set. An ordered
+-- queue is then not spread, and the result is 0. An unordered one has four.
 CREATE OR REPLACE FUNCTION queen._spread_width(p_spread integer, p_ordered boolean) RETURNS integer
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT CASE WHEN p_ordered OR p_spread > 0 THEN p_spread ELSE 4 END

@@ -23,8 +23,8 @@ LANGUAGE sql STABLE PARALLEL SAFE AS $$
     SELECT (queen._uuid_head(p_at) || to_hex((1::bigint << 63) | p_position))::uuid
 $$;
 
--- Returns the position that an arrival with this id would have, or NULL if no arrival can have it.
--- It reads the last 16 digits of a UUIDv7, and clears the variant bit.
+-- Returns the position that an arrival with this id would have, or NULL if no arrival can have it. It reads the last 16 digits of a
+-- UUIDv7, and clears the variant bit.
 CREATE OR REPLACE FUNCTION queen._id_position(p_id text) RETURNS bigint
 LANGUAGE sql STABLE PARALLEL SAFE AS $$
     SELECT CASE WHEN p_id COLLATE "C" ~ '^[0-9a-f-]{14}7...-[89ab][0-9a-f]{3}-[0-9a-f]{12}$'

@@ -89,7 +89,7 @@ DECLARE
 BEGIN
     FOR r_group IN
         SELECT g.queue_id, g.consumer_group FROM queen.held_groups g
-        -- A group has work if its oldest hold on a partition is old enough. Without any, its own hold must be, or it must have none.
+        -- Test the oldest hold on a partition, or else the hold on the whole group. A row with neither can always be deleted.
         WHERE coalesce((
             SELECT min(h.held_until) FROM queen.held_partitions h WHERE h.queue_id = g.queue_id AND h.consumer_group = g.consumer_group
         ), g.held_until, '-infinity') < v_before

@@ -38,9 +38,8 @@ BEGIN
     END IF;
 END $$;
 
--- Raises QN400 unless a value is an object whose members are all in p_names or p_ignored. Ignoring a misspelled limit
--- would leave the group unlimited.
--- An error names the object as p_field, and a member with p_prefix before it.
+-- Raises QN400 unless a value is an object whose members are all in p_names or p_ignored. Ignoring a misspelled limit would leave the
+-- group unlimited. An error names the object as p_field, and a member with p_prefix before it.
 CREATE OR REPLACE FUNCTION queen._check_members(
     p_value jsonb,
     p_field text,

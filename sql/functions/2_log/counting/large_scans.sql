@@ -15,6 +15,7 @@ LANGUAGE plpgsql STABLE ROWS 1 AS $$
 BEGIN
     RETURN QUERY
     SELECT r.queue_id FROM queen.counted_ranges r
+    -- The range has only p_queue_id, or all ids if that is NULL.
     WHERE r.queue_id BETWEEN coalesce(p_queue_id, '00000000-0000-0000-0000-000000000000')
         AND coalesce(p_queue_id, 'ffffffff-ffff-ffff-ffff-ffffffffffff') AND NOT r.finished
     GROUP BY r.queue_id
@@ -78,7 +79,7 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._queues_beyond_scan() RETURNS uuid[]
 LANGUAGE sql STABLE AS $$
     SELECT ARRAY(SELECT s.queue_id FROM queen.stats s
-        WHERE s.stat_type = 'queue' AND s.child_count > (SELECT queen._max_scanned_partitions())) -- its partitions
+        WHERE s.stat_type = 'queue' AND s.child_count > (SELECT queen._max_scanned_partitions())) -- child_count is its partitions
 $$;
 
 /*

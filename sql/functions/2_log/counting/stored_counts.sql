@@ -90,6 +90,8 @@ DECLARE
         SELECT g FROM queen._stored_groups(p_queue_id) g WHERE queen._matches_group(g.consumer_group, p_group)
         ORDER BY g.consumer_group = '__QUEUE_MODE__', g.lagging_partitions DESC LIMIT 1); -- named groups before queue mode
 BEGIN
+    -- A group without stored counts has all messages pending. Only the queue has a count of leased messages, which a group with any
+    -- lease reports as its own.
     pending := CASE WHEN p_group IS NULL THEN r_queue.pending_messages ELSE coalesce(r_group.lag, r_queue.total_messages) END;
     processing := CASE WHEN p_group IS NULL OR r_group.leases > 0 THEN least(r_queue.processing_messages, pending) ELSE 0 END;
     partitions_pending := least(coalesce(r_group.lagging_partitions, r_queue.child_count), pending);

@@ -54,7 +54,7 @@ BEGIN
         END IF;
         r_out := queen._fetch_bounds(v_i - 1, r_head.queue_id IS NOT NULL, r_head.log_start, r_head.head_offset,
             p_offsets[v_i]);
-        -- A missing queue or offset may only not have reached this standby yet.
+        -- A queue or offset that is missing here may exist on the primary.
         IF (CASE WHEN r_head.queue_id IS NULL THEN queen._may_exist_elsewhere(queen._tenant(p_tenant_id), p_queues[v_i])
             WHEN p_offsets[v_i] > r_out.high_watermark THEN queen._may_exist_elsewhere(queen._tenant(p_tenant_id),
                 p_queues[v_i], v_partition, p_offsets[v_i]) END) THEN

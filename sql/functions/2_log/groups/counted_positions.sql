@@ -24,6 +24,6 @@ CREATE OR REPLACE FUNCTION queen._subscribed_groups(p_queue_id uuid, p_group tex
 LANGUAGE sql STABLE AS $$
     SELECT ARRAY(
         SELECT m.consumer_group FROM queen.consumer_groups_metadata m
-        WHERE m.queue_id = p_queue_id AND m.partition_name = '' AND m.namespace = '' AND m.task = '' -- to the whole queue
+        WHERE m.queue_id = p_queue_id AND m.partition_name = '' AND m.namespace = '' AND m.task = '' -- subscribed to the whole queue
           AND coalesce(m.consumer_group = p_group COLLATE "C", m.consumer_group <> '__QUEUE_MODE__'))
 $$;

@@ -45,9 +45,9 @@ LANGUAGE sql STABLE AS $$
 $$;
 
 /*
- * Counts the unread messages of a position, from its cursor and its open messages. done is the offset before the first
- * of them, or the head if there are none. Returns one row, and is inlined.
- * p_removed is the partition's removed_frames, and _owed counts the stored messages after an offset.
+ * Counts the unread messages of a position, from its cursor and its open messages. done is the offset before the first of them, or
+ * the head if there are none. Returns one row, and is inlined. p_removed is the partition's removed_frames, and _owed counts the
+ * stored messages after an offset.
  *
  * Bounds:    constant, except in a compacted partition, of which it reads up to 10,001 segments, or those up to its last gap.
  */

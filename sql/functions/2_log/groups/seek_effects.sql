@@ -1,8 +1,7 @@
 /*
- * Defines what a seek does in each of the given partitions, for both the seek and its preview. target is the cursor's new
- * position. A message that the group would not receive anyway is neither skipped nor repeated.
- * skipped counts the unfinished messages that the seek passes, repeated the finished ones that it delivers again, and leases_ended
- * the active leases.
+ * Defines what a seek does in each of the given partitions, for both the seek and its preview. target is the cursor's new position. A
+ * message that the group would not receive anyway is neither skipped nor repeated. skipped counts the unfinished messages that the
+ * seek passes, repeated the finished ones that it delivers again, and leases_ended the active leases.
  *
  * Bounds:    for each partition, as _position_before, _count_open and _undeliverable_offsets.
  */

@@ -37,8 +37,7 @@ BEGIN
             UNION
             (SELECT p.id FROM queen.log_partitions p
              WHERE p.queue_id = p_queue_id AND p.last_write_at >= queen._watermark_bound(watermark)
-               -- The partition has messages.
-               AND num_nulls(p.oldest_live_at) = 0 -- num_nulls rules out the partial index
+               AND num_nulls(p.oldest_live_at) = 0 -- it has messages; num_nulls rules out the partial index
              ORDER BY p.last_write_at));
     END IF;
     -- A program may take partitionsUpdated = 0 to mean that no partition matches, so a seek sets at least one cursor.

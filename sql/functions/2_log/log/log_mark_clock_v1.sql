@@ -1,9 +1,8 @@
 /*
- * Records a *clock mark*: a row with a reading of the clock and a later transaction id (see _mark_clock below).
- * Marks are a lower bound for new timestamps if the clock steps back, and
- * provide the safe time when session activity is not visible. Also deletes marks older than a day, the member rows
- * of leases that expired over an hour ago, queue_changes older than an hour and lease_changes older than five minutes.
- * Looks for an old snapshot; see _watch_snapshots.
+ * Records a *clock mark*: a row with a reading of the clock and a later transaction id (see _mark_clock below). Marks are a lower
+ * bound for new timestamps if the clock steps back, and provide the safe time when session activity is not visible. Also deletes
+ * marks older than a day, the member rows of leases that expired over an hour ago, queue_changes older than an hour and lease_changes
+ * older than five minutes. Looks for an old snapshot; see _watch_snapshots.
  *
  * Locks:     the deleted rows, SKIP LOCKED.
  * Isolation: READ COMMITTED.

@@ -66,9 +66,9 @@ BEGIN
        AND has_function_privilege('pg_catalog.pg_get_replication_slots()', 'EXECUTE') THEN
         SELECT greatest(v_age, max(age(s.xmin))) INTO v_age FROM pg_catalog.pg_replication_slots s;
     END IF;
-    -- A mark gets its id when the next one is recorded, so the snapshot is known to be older only than the second mark
-    -- after the last one that it can see.
-    -- This converts the age to seconds. A mark without an id has the highest xid8, 18446744073709551615.
+    -- The clock marks, each a time with a transaction id, convert that age to seconds. A mark gets its id when the next one is
+    -- recorded, and has the highest xid8 until then. So the snapshot is known to be older only than the second mark after the last
+    -- one that it can see.
     SELECT extract(epoch FROM p_now - m.marked_at) INTO v_seconds FROM queen.clock_marks m
     WHERE m.marked_at > coalesce((
         SELECT x.marked_at FROM queen.clock_marks x

@@ -4,7 +4,7 @@
 /*
  * Returns a time before which no change can still become visible: a push, deletion, dead letter or group activity that
  * this session has not seen yet will be recorded with this time or a later one. An open transaction holds it back, so
- * a late commit is not missed. It is two seconds before the safe time, because last_write_at is truncated to the
+ * a late commit is not missed. It is two seconds before the safe time (../fetch/safe_time.sql), because last_write_at is truncated to the
  * second and can lag by another.
  *
  * Isolation: READ COMMITTED: read the changes in a later statement.

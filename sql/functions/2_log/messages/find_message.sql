@@ -47,7 +47,7 @@ LANGUAGE sql STABLE AS $$
                            AND p_id COLLATE "C" ~ '^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$'
                       THEN ('x' || lpad(right(p_id, 5), 8, '0'))::bit(32)::integer END AS n) k
     WHERE k.n <= p_end - p_base
-      AND p_ids[CASE WHEN p_offsets IS NULL THEN k.n + 1 ELSE array_position(p_offsets, p_base + k.n) END] IS NULL -- no id was given
+      AND p_ids[CASE WHEN p_offsets IS NULL THEN k.n + 1 ELSE array_position(p_offsets, p_base + k.n) END] IS NULL -- no id is stored
 $$;
 
 /*

@@ -1,7 +1,6 @@
 /*
- * Performs one step of a search through the log.
- * It visits queues and their partitions in name order, until the page is full or the budget is spent. The result's next is then a
- * cursor for p_after, with the queue, partition and offset at which to continue.
+ * Performs one step of a search through the log. It visits queues and their partitions in name order, until the page is full or the
+ * budget is spent. The result's next is then a cursor for p_after, with the queue, partition and offset at which to continue.
  *
  * Isolation: any; all reads use one snapshot.
  * Bounds:    p_budget units, which _search_partition defines, and at least one for each partition; returns about 4 MiB at most.

@@ -1,7 +1,6 @@
 /*
- * Returns the newest offsets of a partition that match a time range, a status, and a state for p_group.
- * A NULL status or state matches all. The status is dead_letter if the message has one, and otherwise follows its state in queue
- * mode.
+ * Returns the newest offsets of a partition that match a time range, a status, and a state for p_group. A NULL status or state
+ * matches all. The status is dead_letter if the message has one, and otherwise follows its state in queue mode.
  *
  * Bounds:    p_max_rows offsets and their segments; a binary search for each end of the range. With a status or
  *            state, also as _message_states.

@@ -11,10 +11,10 @@
  *   pooled     2000 to 2255  unordered           without a key or an id   being unlocked       pooled_partitions.sql
  *   id pool    2400 to 2655  unordered, a task   with any other id        being unlocked       id_pool.sql
  *
- * An unordered queue has each kind once more for each of the other priorities, as Default-high-N and Default-low-N. Inside
- * a push, the number of such a partition is N plus the *base* of its priority, 3000 or 6000. Stored data depends on these
- * names and ranges. From 1996 on, the numbers have four digits, so their names sort as they do.
- * For example, the number 5001 is 3000 + 2001, and so stands for the pooled partition Default-high-2001.
+ * An unordered queue has each kind once more for each of the other priorities, as Default-high-N and Default-low-N. Inside a push,
+ * the number of such a partition is N plus the *base* of its priority, 3000 or 6000. Stored data depends on these names and ranges.
+ * From 1996 on, the numbers have four digits, so their names sort as they do. For example, the number 5001 is 3000 + 2001, and so
+ * stands for the pooled partition Default-high-2001.
  *
  * spread_groups.sql divides the groups of a push among the chosen partitions, and partitions.sql creates and locks them.
  */

@@ -37,8 +37,8 @@ CREATE OR REPLACE FUNCTION queen._reserved_number(p_queue text, p_id text) RETUR
 LANGUAGE plpgsql STABLE STRICT AS $$
 BEGIN
     -- An id whose time is before reserved_ids_from may belong to a request from before the upgrade that added these partitions. It
-    -- must reach the partition of its first attempt, so it does not count. The 20th character is the variant: 8 gives 1996, and b
-    -- 1999.
+    -- must reach the partition of its first attempt, so it does not count.
+    -- The 20th character is the variant: 8 gives 1996, and b gives 1999.
     RETURN CASE WHEN p_id COLLATE "C" LIKE '0_______-____-8___-____-_________' || queen._queue_digits(p_queue)
         AND (replace(p_id COLLATE "C", '-', '') < lpad(to_hex(pg_sequence_last_value('queen.reserved_ids_from')), 12, '0')) IS NOT TRUE
         THEN queen._first_reserved() - 1 + nullif(strpos('89ab', substr(p_id COLLATE "C", 20, 1)), 0) END;

@@ -4,8 +4,9 @@
  * unique. A caller that has yet to take locks which precede those of partitions sets p_may_lock to false, which
  * leaves only locks that nobody waits for.
  *
- * A *group* is consecutive messages for one partition, and must be spread if that is Default in a queue of 000_kinds.sql. A *part* is
- * those of its messages that go to the same spread partition. 1_library/shapes/push_rows.sql describes the fields of the result.
+ * A *group* is a run of messages for one partition. It must be spread if that is Default in a spread, numbered or unordered queue. A
+ * *part* has those of its messages that go to the same spread partition. 1_library/shapes/push_rows.sql describes the fields of the
+ * result.
  *
  * Locks:     free spread partitions, which it creates if they are missing; it does not wait for those that are taken.
  */
@@ -83,9 +84,8 @@ DECLARE
     v_items integer[];
     v_positions integer[];
 BEGIN
-    -- Loops, because a push has few groups and parts, and starting set-based statements would cost more than their
-    -- work.
-    -- 1. Choose a partition for each item.
+    -- 1. Choose a partition for each item. The function uses loops, because a push has few groups and parts, and starting
+    -- set-based statements would cost more than their work.
     FOR g IN 1..cardinality(p_queues) LOOP
         r_queue := p_spread[g];
         p_nonces[g] := coalesce(p_nonces[g], queen._draw_nonce()) & queen._max_nonce();

@@ -14,7 +14,7 @@ LANGUAGE plpgsql IMMUTABLE STRICT PARALLEL SAFE AS $$
 DECLARE
     v_out text[];
 BEGIN
-    -- A slice copies the whole array first, so it suits only a large part of it.
+    -- A slice copies the whole array first, so it is used only for at least a sixteenth of it.
     IF p_from = 1 AND p_to = cardinality(p_array) AND p_array[1] IS NOT NULL THEN
         RETURN p_array;
     ELSIF (p_to - p_from + 1) * 16 >= cardinality(p_array) THEN

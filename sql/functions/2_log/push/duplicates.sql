@@ -68,10 +68,9 @@ BEGIN
     RETURN (SELECT count(DISTINCT u.id COLLATE "C") < count(u.id) FROM (SELECT unnest(p_ids) AS id) u);
 END $$;
 
--- Returns the transaction id p_k offsets into a segment, or NULL if retention or compaction has removed the frame. The
--- hash alone then decides.
--- The other arguments are the segment's columns. p_offsets lists the remaining offsets, and is NULL if no frame has been removed. A
--- frame without an element in p_ids has its message id as its transaction id.
+-- Returns the transaction id p_k offsets into a segment, or NULL if retention or compaction has removed the frame. The hash alone
+-- then decides. The other arguments are the segment's columns. p_offsets lists the remaining offsets, and is NULL if no frame has
+-- been removed. A frame without an element in p_ids has its message id as its transaction id.
 CREATE OR REPLACE FUNCTION queen._stored_id(
     p_ids text[],
     p_offsets bigint[],

@@ -4,12 +4,11 @@
  * reserved partition, nor for an id that looks generated in a partition that the caller has named, so jobs without an id pay
  * nothing. Such an id begins with its time, by which it can be found.
  *
- * Two jobs with the same id are duplicates, unless both have a key and the keys lead to different partitions.
- * An id therefore has a row for each *scope*: 0 if the job is for Default and has
- * no message key, and otherwise its partition. A job in the scope 0 repeats those of every scope, and any job repeats one in
- * the scope 0. Release 8 gave high and low priority the scopes 3000 and 6000, which count as 0.
- * For example, with the id order-7, a job for the partition eu and one for us are both stored. A third without a key is a duplicate.
- * The number of a partition's scope is its _id_seed.
+ * Two jobs with the same id are duplicates, unless they are in different partitions, and each has named its own or has a message key.
+ * An id therefore has a row for each *scope*: 0 if the job is for Default and has no message key, and otherwise its partition. A job
+ * in the scope 0 repeats those of every scope, and any job repeats one in the scope 0. Release 8 gave high and low priority the
+ * scopes 3000 and 6000, which count as 0. For example, with the id order-7, a job for the partition eu and one for us are both
+ * stored. A third without a key is a duplicate. The number of a partition's scope is its _id_seed.
  *
  * The row serves three purposes:
  *

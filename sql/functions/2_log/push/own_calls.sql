@@ -1,12 +1,12 @@
--- An *own call* is a job that a client library has enqueued through its declaration of the task, as opposed to a plain push. Its
--- payload is stored unchanged. stored_call.sql describes p_parameters and the headers that this file uses.
+-- An *own call* is a job that a client library has enqueued through its declaration of the task, as opposed to a plain push.
+-- stored_call.sql describes p_parameters and the headers that this file uses.
 --
 -- An own call with an object and no header can be ambiguous. Declarations in other languages send the arguments by name in this way,
 -- and release 9's Python sends a first argument in the same way. For purge(filter), {"filter": {}} can mean that filter is {}, or
 -- that it is the whole object, if its type has a member filter. Such an object is refused, although stored_call.sql reads it by name
--- for other producers. Later releases of Python mark it with a header.
+-- for other producers. Later releases of Python mark a first argument with a header.
 
--- Reports whether an object can be both for a task with these parameters. The function is inlined.
+-- Reports whether an object can be both the arguments and the first argument for a task with these parameters. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._checks_own_calls(p_parameters jsonb) RETURNS boolean
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT (p_parameters -> 'bare' = 'true' AND p_parameters -> 'firstMembers' <> '[]') IS TRUE

@@ -20,6 +20,7 @@ AS $$
 DECLARE
     r_spread queen._spread_groups;
 BEGIN
+    -- _check_push returns true or raises an error.
     IF coalesce(greatest(cardinality(r_push.queues), cardinality(p_payloads), cardinality(r_push.counts)), 0) = 0
        OR NOT queen._check_push(r_push, p_payloads, p_ids, p_keys, p_trace_ids, p_producer_subs, p_headers) THEN
         RETURN NULL;

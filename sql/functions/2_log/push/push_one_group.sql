@@ -55,8 +55,8 @@ BEGIN
         END IF;
     END IF;
     IF p_ids IS NOT NULL THEN
-        -- An id that the application has chosen needs a row in job_ids. A chosen partition shows that by its kind, and otherwise the
-        -- ids do.
+        -- A job with an id of its own needs a row in job_ids. If phase 2 has chosen the partition, its kind tells:
+        -- generated ids select a reserved one, and own ids a hashed one. Otherwise the form of the ids tells.
         IF v_kind = 'task' AND coalesce(queen._is_hashed(v_number), queen._has_own_ids(p_ids)) THEN
             RETURN queen._push(r_push, p_payloads, p_ids, p_keys, p_trace_ids, p_producer_subs, p_headers);
         END IF;

@@ -93,9 +93,9 @@ BEGIN
 END $$;
 
 /*
- * Returns the payload and headers with which a call is stored. If it is encrypted or ambiguous, the headers leave it to the
- * worker, which fails an ambiguous job. A caller that can still refuse such a job does so.
- * reading is the result of _read_call, and is also NULL if the payload is encrypted or no call.
+ * Returns the payload and headers with which a call is stored. If it is encrypted or ambiguous, the headers leave it to the worker,
+ * which fails an ambiguous job. A caller that can still refuse such a job does so. reading is the result of _read_call, and is also
+ * NULL if the payload is encrypted or no call.
  */
 CREATE OR REPLACE FUNCTION queen._stored_call(p_parameters jsonb, INOUT payload text, INOUT headers jsonb, OUT reading text)
 LANGUAGE plpgsql IMMUTABLE AS $$

@@ -96,7 +96,8 @@ BEGIN
     RETURN v_rows;
 END $$;
 
--- Updates the rows of partitions after a push. The caller holds them.
+-- Updates the rows of partitions after a push. The caller holds them. While an old snapshot is open, _write_ahead can give a busy
+-- partition a last_write_at in the future, so that the next pushes leave its row alone. Such a row is not settled.
 CREATE OR REPLACE FUNCTION queen._record_heads(p_heads queen._new_head[]) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE

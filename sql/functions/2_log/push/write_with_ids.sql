@@ -69,6 +69,7 @@ BEGIN
             v_stored_in[v_first_items[r.grp] + r.position] := r.partition_id;
         END LOOP;
         v_own := ARRAY(SELECT u FROM unnest(v_own) u WHERE p_stored[v_first_items[u.grp] + u.position] IS NULL);
+        -- The remaining ids can still repeat each other in different partitions.
         IF cardinality(p_groups) > 1 AND cardinality(v_own) > 1 THEN
             FOR r IN SELECT * FROM queen._repeats_across_groups(p_groups, v_own, v_first_items, p_stored, p_ids) LOOP
                 p_stored[r.item] := r.at;

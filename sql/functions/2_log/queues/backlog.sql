@@ -66,8 +66,8 @@ LANGUAGE sql STABLE AS $$
     ) counted
 $$;
 
--- Returns the time of the first stored message at or after an offset, or NULL.
--- The result is one row. A table function is inlined into its caller; a scalar one would start an executor for each call.
+-- Returns the time of the first stored message at or after an offset, or NULL. The result is one row. A table function is inlined
+-- into its caller; a scalar one would start an executor for each call.
 CREATE OR REPLACE FUNCTION queen._oldest_pending_at(
     p_partition_id uuid,
     p_log_start bigint,
@@ -97,8 +97,7 @@ COMMENT ON FUNCTION queen._oldest_pending_at(uuid, bigint, bigint) IS
 'Returns the timestamp of the first segment that holds a message at or after an offset.';
 
 /*
- * Counts the messages after offset p_done. This is offset arithmetic unless compaction has removed frames. STABLE
- * allows inlining.
+ * Counts the messages after offset p_done. This is offset arithmetic unless compaction has removed frames. STABLE allows inlining.
  * p_removed is the partition's removed_frames: the messages between its log start and head that no longer exist.
  *
  * Bounds:    constant without compaction or if nothing was consumed; otherwise as _frames_after.

@@ -1,8 +1,7 @@
 /*
- * Sets the kind of each given queue to log if it is still undecided, and reports whether any was.
- * A push must not wait for a
- * transaction that writes to another partition, or fail because of one. It therefore leaves a queue that is locked, or has
- * changed since its snapshot, to that transaction or else to the next push.
+ * Sets the kind of each given queue to log if it is still undecided, and reports whether any was. A push must not wait for a
+ * transaction that writes to another partition, or fail because of one. It therefore leaves a queue that is locked, or has changed
+ * since its snapshot, to that transaction or else to the next push.
  *
  * Locks:     the undecided queues FOR NO KEY UPDATE SKIP LOCKED.
  */

@@ -2,8 +2,8 @@
  * Turns a missing or undecided queue into a task if a push has a job for it from the task's own code. p_own_options is true for
  * those messages. p_queues and p_counts have an element for each run of messages, as in log_push_v1.
  *
- * A client sends its
- * definition first, but the task may have been deleted and forgotten since, and its job must not turn the name into a log.
+ * A client sends its definition first, but the task may have been deleted and forgotten since, and its job must not turn the name
+ * into a log.
  *
  * Locks:     the rows of the undecided queues, in name order. With p_skip_locked, it gives up after 50 ms; the push then finds
  *            the queue busy too.

@@ -52,8 +52,8 @@ COMMENT ON FUNCTION queen.get_replication_v1() IS
 'Returns the replication mode, the timeline, the standbys and their lag, and the commits that wait for a standby. The '
 'owner of the functions needs pg_read_all_stats for complete figures.';
 
--- Returns how many standbys a value of synchronous_standby_names makes a commit wait for.
--- For example, 'ANY 2 (a, b, c)' gives 2, and the plain list 'a, b' gives 1.
+-- Returns how many standbys a value of synchronous_standby_names makes a commit wait for. For example, 'ANY 2 (a, b, c)' gives 2, and
+-- the plain list 'a, b' gives 1.
 CREATE OR REPLACE FUNCTION queen._required_standbys(p_names text) RETURNS integer
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT CASE WHEN p_names = '' THEN 0

@@ -1,7 +1,7 @@
 /*
- * Returns every sequence of Regent. It is behind its data if its last value is below stored. safe_value is also above
- * the values that were drawn for rows that no longer exist. consequence is for the doctor.
- * It says what can go wrong while the sequence is behind. A row with three NULLs is a sequence that needs no repair.
+ * Returns every sequence of Regent. It is behind its data if its last value is below stored. safe_value is also above the values that
+ * were drawn for rows that no longer exist. consequence tells the doctor what can go wrong while the sequence is behind. A row with
+ * three NULLs is a sequence that needs no repair.
  *
  * Bounds:    one scan of the keys and of the timers.
  */
