@@ -30,14 +30,15 @@ BEGIN
     PERFORM queen._check_name(p_group, 'consumerGroup'), queen._check_name(p_partition, 'partition');
     PERFORM queen._kafka_evict(v_tenant, p_group, p_queue);
     r_cursor := queen._lock_cursor((SELECT p.id FROM queen._named_partition(v_queue_id, p_partition) p), p_group);
+    -- In this copy of the cursor, the flag says whether the message stands for the earlier ones too, even without a lease.
     r_cursor.lease_conflated := queen._conflates(v_queue_id, p_group) AND NOT queen._runs_every_job(v_queue_id, p_group, p_partition);
     PERFORM queen._check_dead_letter(r_cursor, p_offset, p_reason);
-    IF p_offset <= r_cursor.committed THEN
+    IF p_offset <= r_cursor.committed THEN -- it can only be an open message, whose row is removed
         r_cursor := queen._cursor_at(r_cursor, p_offset);
         IF queen._skip_open(r_cursor.partition_id, p_group, p_offset, p_offset, p_skipped_to => -1) = 0 THEN
             PERFORM queen._raise('QN409', format('the group has already finished the message at offset %s', p_offset));
         END IF;
-    ELSE
+    ELSE -- the cursor moves past it, unless a seek or deletion of the group is in progress
         PERFORM queen._require_no_reset(v_queue_id, p_group), queen._pass_given_up(r_cursor, p_offset);
     END IF;
     -- A canceled job gets no dead letter, whose redrive would run it, unless the messages that it replaces need one.
@@ -46,7 +47,7 @@ BEGIN
             WHEN r_cursor.lease_timed_out AND r_cursor.lease_expires_at > clock_timestamp() THEN 'the handler has timed out'
             WHEN r_cursor.last_error_offset = p_offset THEN r_cursor.last_error END),
         CASE WHEN r_cursor.failed_offset = p_offset THEN r_cursor.last_stack END,
-        p_keep => r_cursor.lease_conflated AND p_offset > r_cursor.committed + 1
+        p_keep => (r_cursor.lease_conflated AND p_offset > r_cursor.committed + 1)
             OR NOT queen._is_canceled(r_cursor.partition_id, p_group, p_offset));
     -- This can end a lease or a back-off that other messages have waited for.
     PERFORM queen._touch_group(v_queue_id, p_group), queen._record_queue_changes(ARRAY[v_queue_id], r_cursor.partition_id),
@@ -65,6 +66,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_position record;
 BEGIN
+    -- next_offset is that of the first stored message after the cursor, and next_message that of the first which is for this group.
     SELECT h.log_start, h.head_offset, n.at AS next_offset,
            (SELECT m.at FROM queen._message_offsets(h.id, r_cursor.consumer_group, n.at, 1) m) AS next_message,
            (SELECT m.at = p_offset FROM queen._message_offsets(h.id, r_cursor.consumer_group, p_offset, 1) m) AS is_message,
@@ -81,7 +83,7 @@ BEGIN
         PERFORM queen._raise('QN400', 'reason is longer than 1000 characters', 'reason');
     ELSIF p_offset < r_position.next_offset AND NOT r_position.unordered THEN
         PERFORM queen._raise('QN409', format('the group is now at offset %s, not %s', r_position.next_offset, p_offset));
-    ELSIF p_offset > r_cursor.committed AND r_position.is_message IS NOT TRUE OR p_offset < r_position.log_start THEN
+    ELSIF (p_offset > r_cursor.committed AND r_position.is_message IS NOT TRUE) OR p_offset < r_position.log_start THEN
         PERFORM queen._raise('QN409', format('the group has no message at offset %s', p_offset));
     ELSIF p_offset > r_position.next_message AND NOT r_cursor.lease_conflated THEN
         PERFORM queen._raise('QN409', format('the group must first %s or dead-letter the message at offset %s',

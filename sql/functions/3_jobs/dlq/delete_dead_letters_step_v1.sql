@@ -39,7 +39,7 @@ BEGIN
     FROM queen._dead_letter_page(r_filter, least(p_max_rows, 1000), p_newest_first => false,
         p_after_failed_at => p_after_failed_at, p_after_id => p_after_id) b;
     r_out.deleted := queen._delete_dead_letters(v_ids);
-    r_out.after_id := v_ids[least(p_max_rows, 1000)];
+    r_out.after_id := v_ids[least(p_max_rows, 1000)]; -- NULL unless the batch was full, which ends the run
     IF r_out.after_id IS NULL THEN
         r_out.after_failed_at := NULL;
     END IF;

@@ -19,7 +19,8 @@ $$;
  * Returns the dead letters that match all non-NULL filters. A message that has failed again after a redrive also matches its
  * first id. The function is inlined.
  *
- * p_scope is the result of _dead_letter_scope, and the column scope is the indexed column that equals it. Callers pass it as
+ * p_scope is the id of the partition or else the queue that the filters name, or NULL without a queue; see _dead_letter_scope.
+ * It decides which index is read, and the column scope is the indexed column that equals it. Callers pass it as
  * a variable to a custom plan, which leaves one branch of each CASE. Without a scope, the caller must leave out the queues
  * of other tenants, and deleted ones.
  */
@@ -41,10 +42,10 @@ LANGUAGE sql STABLE AS $$
     WHERE CASE WHEN p_scope IS NULL
                 THEN p_partition IS NULL OR (SELECT p.name FROM queen.log_partitions p WHERE p.id = d.partition_id) = p_partition COLLATE "C"
             WHEN p_partition IS NULL THEN d.queue_id = ANY (ARRAY[p_scope])
-            ELSE d.partition_id = ANY (ARRAY[p_scope]) AND d.failed_at > '-infinity' END
+            ELSE d.partition_id = ANY (ARRAY[p_scope]) AND d.failed_at > '-infinity' END -- implies the predicate of its index
       AND (p_consumer_group IS NULL OR d.consumer_group = p_consumer_group COLLATE "C")
-      AND (p_transaction_id IS NULL OR d.transaction_id = p_transaction_id COLLATE "C" OR starts_with(d.transaction_id, 'dlq:')
-          AND d.headers::json ->> 'regent-original-transaction-id' = p_transaction_id COLLATE "C")
+      AND (p_transaction_id IS NULL OR d.transaction_id = p_transaction_id COLLATE "C"
+          OR (starts_with(d.transaction_id, 'dlq:') AND d.headers::json ->> 'regent-original-transaction-id' = p_transaction_id COLLATE "C"))
       AND (p_error IS NULL OR queen._error_contains(d.error, p_error))
       AND (p_from IS NULL OR d.failed_at >= p_from)
       AND (p_to IS NULL OR d.failed_at < p_to)
@@ -60,6 +61,7 @@ CREATE OR REPLACE FUNCTION queen._check_error_filter(p_tenant_id uuid, p_queue t
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     IF queen._reads_error_text(p_error) THEN
+        -- The name is NULL if there is no such queue, and nothing is raised then.
         PERFORM queen._refuse_error_filter(min(q.name))
         FROM queen.queues q
         WHERE q.tenant_id = p_tenant_id AND q.deleted_at IS NULL
@@ -79,7 +81,7 @@ $$;
 -- Reports whether an error has a signature. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._has_cause(p_error text, p_signature text) RETURNS boolean
 LANGUAGE sql IMMUTABLE AS $$
-    -- A quick test of the first word comes first.
+    -- Computing a signature is slow, so the error must first contain the signature's first word, up to any placeholder such as <n>.
     SELECT CASE WHEN strpos(coalesce(p_error, ''), split_part(split_part(p_signature, '<', 1), ' ', 1) COLLATE "C") > 0
         THEN queen._dead_letter_cause(p_error) = p_signature ELSE false END
 $$;
@@ -108,7 +110,7 @@ BEGIN
         SELECT d.id, d.partition_id, d.failed_at, d.bytes
         FROM queen._filtered_dead_letters(v_scope, r_filter.consumer_group, r_filter.partition, r_filter.transaction_id,
             r_filter.error, r_filter.from_at, r_filter.to_at, r_filter.signature) d
-        WHERE (p_after_failed_at IS NULL OR d.failed_at <= p_after_failed_at AND (d.failed_at, d.id) < (p_after_failed_at, v_after_id))
+        WHERE (p_after_failed_at IS NULL OR (d.failed_at <= p_after_failed_at AND (d.failed_at, d.id) < (p_after_failed_at, v_after_id)))
           AND (v_scope IS NOT NULL
             OR (SELECT q.tenant_id = r_filter.tenant_id AND q.deleted_at IS NULL FROM queen.queues q WHERE q.id = d.queue_id))
         ORDER BY d.scope DESC, d.failed_at DESC, d.id DESC LIMIT p_max_rows;
@@ -117,7 +119,7 @@ BEGIN
         SELECT d.id, d.partition_id, d.failed_at, d.bytes
         FROM queen._filtered_dead_letters(v_scope, r_filter.consumer_group, r_filter.partition, r_filter.transaction_id,
             r_filter.error, r_filter.from_at, r_filter.to_at, r_filter.signature) d
-        WHERE (p_after_failed_at IS NULL OR d.failed_at >= p_after_failed_at AND (d.failed_at, d.id) > (p_after_failed_at, v_after_id))
+        WHERE (p_after_failed_at IS NULL OR (d.failed_at >= p_after_failed_at AND (d.failed_at, d.id) > (p_after_failed_at, v_after_id)))
           AND (v_scope IS NOT NULL
             OR (SELECT q.tenant_id = r_filter.tenant_id AND q.deleted_at IS NULL FROM queen.queues q WHERE q.id = d.queue_id))
         ORDER BY d.scope, d.failed_at, d.id LIMIT p_max_rows;

@@ -1,6 +1,8 @@
 /*
  * Returns a replay for each dead letter, with a result if it cannot be moved. p_needs_envelope refuses plaintext.
  *
+ * A replay is a row of the type _replay; see README.md. p_only_group sends each message only to the group that failed.
+ *
  * Locks:     the dead letters, last in the lock order, FOR UPDATE SKIP LOCKED; a locked one is busy.
  */
 CREATE OR REPLACE FUNCTION queen._lock_replays(p_ids uuid[], p_partition_ids uuid[], p_only_group boolean, p_needs_envelope boolean)
@@ -12,7 +14,7 @@ DECLARE
     v_replays queen._replay[] := '{}';
 BEGIN
     FOR r_replay IN
-        SELECT given.item, given.id, given.partition_id, (SELECT p.name FROM queen.log_partitions p WHERE p.id = given.partition_id),
+        SELECT given.item, given.id, given.partition_id, (SELECT p.name FROM queen.log_partitions p WHERE p.id = given.partition_id) AS partition,
             letter.consumer_group, letter.transaction_id, letter.failed_at, letter.only_group, letter.unique_key, letter.error,
             NULL AS code, NULL AS result, NULL AS message_id, NULL AS "offset"
         FROM unnest(p_ids, p_partition_ids) WITH ORDINALITY given (id, partition_id, item)
@@ -26,8 +28,9 @@ BEGIN
                 CASE WHEN letter.id IS NULL THEN 'gone' ELSE 'busy' END,
                 CASE WHEN letter.id IS NOT NULL THEN 'another session holds the dead letter; try again' END
             INTO r_replay.consumer_group, r_replay.transaction_id, r_replay.failed_at, r_replay.result, r_replay.error
-            FROM (SELECT) one LEFT JOIN queen.log_dlq letter ON letter.id = r_replay.dlq_id;
+            FROM (SELECT) one LEFT JOIN queen.log_dlq letter ON letter.id = r_replay.dlq_id; -- one row, even if it is gone
         ELSIF r_replay.only_group IS NOT NULL OR r_replay.error IS NOT NULL THEN
+            -- Check that the group can receive the message, once for each run of replays with the same partition and group.
             IF r_replay.partition_id IS DISTINCT FROM r_checked.partition_id
                 OR r_replay.only_group IS DISTINCT FROM r_checked.only_group THEN
                 r_checked := r_replay;

@@ -2,8 +2,8 @@
  * Deletes dead letters older than their queue's deadLetterRetentionSeconds. Counts them per queue in
  * dead_letter_removals and retention_history. Queues without the option keep their dead letters.
  *
- * Locks:     tries advisory lock 737001 in shared mode (an exclusive holder stops this step); the dead letters SKIP
- *            LOCKED; then the queue's row in dead_letter_removals.
+ * Locks:     tries the advisory lock of retention, 737001, in shared mode (an exclusive holder stops this step); the dead letters
+ *            SKIP LOCKED; then the queue's row in dead_letter_removals.
  * Isolation: READ COMMITTED only.
  * Bounds:    p_max_rows dead letters (at most 10000), and one index lookup per queue with the option.
  * Raises:    QN403 unless the session may act for the default tenant; QN400 for p_max_rows below 1. No stored option
@@ -64,6 +64,7 @@ BEGIN
         array_agg(g.queue_id) AS queue_ids, array_agg(g.bytes) AS bytes
     INTO r_gone FROM gone g;
     PERFORM queen._record_purge(r_gone.queue_ids, r_gone.bytes);
+    -- These are partition ids and offsets. What was kept to find their jobs may no longer be needed.
     PERFORM queen._forget_references_to(r_gone.ids, r_gone.offsets);
     r_out.worked := cardinality(v_ids);
     r_out.done := r_out.worked < v_max;
@@ -78,6 +79,7 @@ CREATE OR REPLACE FUNCTION queen._record_purge(p_queue_ids uuid[], p_bytes integ
 LANGUAGE plpgsql VOLATILE STRICT AS $$
 BEGIN
     INSERT INTO queen.retention_history (tenant_id, queue_id, partition_id, retention_type, rows_deleted, bytes_deleted)
+    -- The nil UUID stands for no particular partition.
     SELECT (SELECT q.tenant_id FROM queen.queues q WHERE q.id = u.queue_id), u.queue_id, '00000000-0000-0000-0000-000000000000',
         'dead_letter_retention', count(*), coalesce(sum(u.bytes), 0)
     FROM unnest(p_queue_ids, p_bytes) u (queue_id, bytes) GROUP BY u.queue_id;

@@ -46,6 +46,7 @@ BEGIN
         v_pushed := v_pushed || queen._push_replays(v_letters, r_queue.dedup_window_seconds,
             CASE WHEN r_queue.encryption_enabled THEN p_sealed_payload END);
     END LOOP;
+    -- The new messages get their unique keys, and are linked to the old ones. _record_redrives also deletes the dead letters.
     PERFORM queen._assign_keys(r_queue.tenant_id, r_queue.name, array_agg(u.unique_key),
         array_agg(queen._encode_reference(r_queue.name, u.partition, 'dlq:' || u.dlq_id, u."offset", p_deliver_at => NULL)))
     FROM unnest(v_pushed) u WHERE u.result = 'moved' AND u.unique_key IS NOT NULL;
@@ -53,6 +54,7 @@ BEGIN
     FROM unnest(v_pushed) u WHERE u.result = 'moved';
     RETURN QUERY
     SELECT u.dlq_id, u.result, r_queue.name, u.partition, u.consumer_group, u.transaction_id, u.failed_at,
+        -- A duplicate has the nil UUID as its message id.
         CASE WHEN u.result = 'duplicate' THEN '00000000-0000-0000-0000-000000000000' ELSE u.message_id END, u."offset", u.code, u.error
     FROM (SELECT * FROM unnest(v_pushed) UNION ALL SELECT * FROM unnest(v_replays) x WHERE x.result IS NOT NULL) u
     ORDER BY u.item;

@@ -1,5 +1,6 @@
 -- A job with steps that has undone its work keeps its failure when it is redriven, so it would only fail again and repeat its
--- on_failure. A redrive by filters leaves it, unless it rewinds the job far enough.
+-- on_failure. A redrive by filters leaves it, unless it rewinds the job far enough. To *rewind* a job is to forget the entries
+-- of its journal from the step p_from_step on, so that they run again.
 
 /*
  * Returns the reason why a redrive by filters leaves a dead letter, or NULL. p_from_step is NULL for a redrive without a rewind.
@@ -20,12 +21,14 @@ DECLARE
     r_journal queen._journal_key;
     r_counts record;
 BEGIN
+    -- Any other error needs no rewind. "must not commit" is the clients' error for a step that has committed its own transaction.
     IF p_from_step IS NULL AND (v_names_remedy OR v_may_be_recorded OR v_error COLLATE "C" ~ 'must not commit|<encrypted>') IS NOT TRUE THEN
         RETURN NULL;
     END IF;
     v_is_own := r_letter."offset" >= 0
         AND r_letter.consumer_group = coalesce(queen._task_group(r_letter.queue_id), r_letter.consumer_group);
     r_journal := queen._journal_of(r_letter.partition_id, r_letter."offset");
+    -- committed counts the steps that have committed by themselves, and marked the failures that a redrive forgets anyway.
     SELECT count(*) AS entries, count(*) FILTER (WHERE e.name = p_from_step COLLATE "C") AS named,
         count(*) FILTER (WHERE e.kind = 'step' AND e.state = 'started') AS committed, count(*) FILTER (WHERE e.reopened) AS marked,
         count(*) FILTER (WHERE queen._is_failure(e)) AS failures
@@ -36,16 +39,16 @@ BEGIN
         RETURN format('it has no step, wait or spawn %s', to_json(p_from_step));
     ELSIF p_from_step IS NULL AND r_counts.committed > 0 THEN
         RETURN 'one of its steps has committed by itself; check what that has written, and redrive it with fromStep (--from-step)';
-    ELSIF (v_names_remedy AND r_counts.entries > 0
-        OR v_may_be_recorded AND r_counts.marked = 0 AND r_counts.failures > 0) IS NOT TRUE THEN
-        RETURN NULL;
+    ELSIF ((v_names_remedy AND r_counts.entries > 0)
+        OR (v_may_be_recorded AND r_counts.marked = 0 AND r_counts.failures > 0)) IS NOT TRUE THEN
+        RETURN NULL; -- neither the error nor the journal shows a failure that a redrive would keep
     ELSIF p_from_step IS NULL THEN
         RETURN 'it would fail again, because it has run steps after its failure; '
             'redrive it with fromStep (--from-step), from the first step that it has undone';
     ELSIF NOT EXISTS (
         SELECT FROM unnest(queen._entries_to_forget(r_journal.partition_id, r_journal."offset", p_from_step)) e
         -- Without a failed entry, a signal or a value of the mailbox has had the wrong type.
-        WHERE queen._is_failure(e) OR r_counts.failures = 0 AND e.kind IN ('signal_wait', 'mailbox_wait')) THEN
+        WHERE queen._is_failure(e) OR (r_counts.failures = 0 AND e.kind IN ('signal_wait', 'mailbox_wait'))) THEN
         RETURN format('it would fail again, because its failure precedes %s; redrive it from an earlier step', to_json(p_from_step));
     END IF;
     RETURN NULL;

@@ -13,6 +13,7 @@ LANGUAGE plpgsql VOLATILE STRICT AS $$
 BEGIN
     UPDATE queen.log_segments s SET only_group = p_group
     WHERE s.partition_id = p_partition_id AND s.base_offset BETWEEN p_from AND p_to;
+    -- restricted_to is the last offset that is for one group alone.
     UPDATE queen.log_partitions p SET restricted_to = p_to WHERE p.id = p_partition_id;
     PERFORM queen._pass_unreceived(c, p_to, p_log_start => 0)
     FROM unnest(ARRAY(

@@ -1,6 +1,6 @@
 /*
  * Pushes replays that have the same only_group and are sorted by partition, and returns them with their results.
- * p_sealed_payload, if given, replaces a plaintext payload.
+ * p_sealed_payload, if given, replaces a plaintext payload. p_window is the queue's deduplication window in seconds.
  *
  * Isolation: READ COMMITTED.
  * Bounds:    the given rows.
@@ -25,6 +25,7 @@ BEGIN
     FROM unnest(p_replays) u CROSS JOIN LATERAL (
         SELECT x.payload, x.key, x.trace_id, x.producer_sub, queen._redrive_headers(x, v_group) AS new_headers
         FROM queen.log_dlq x WHERE x.id = u.dlq_id OFFSET 0) d;
+    -- Make a group of each partition's replays. The NULLs are encrypted, nonce and task_id.
     SELECT array_agg(ROW(g.grp, g.partition_id, g.first_item, g.last_item, p_window, NULL, NULL, NULL)::queen._push_group),
         array_agg((SELECT p.ctid FROM queen.log_partitions p WHERE p.id = g.partition_id))
     INTO v_groups, v_tids
@@ -37,7 +38,8 @@ BEGIN
         r_items.traces, r_items.subs, r_items.headers);
     PERFORM queen._restrict_to_group(x.partition_id, v_group, min(x.base_offset), max(x.base_offset + x.frames - 1))
     FROM unnest(v_rows) x WHERE v_group IS NOT NULL AND x.status = 'queued' GROUP BY x.partition_id;
-    -- Copy the result of each message to its replay.
+    -- Copy the result of each message to its replay. A row lists its positions in the group in items, or else has frames of them
+    -- from first_item on.
     FOREACH r_pushed IN ARRAY v_rows LOOP
         FOR v_frame IN 0..coalesce(cardinality(r_pushed.items), r_pushed.frames) - 1 LOOP
             v_index := v_groups[r_pushed.grp + 1].first_item + coalesce(r_pushed.items[v_frame + 1], r_pushed.first_item + v_frame);

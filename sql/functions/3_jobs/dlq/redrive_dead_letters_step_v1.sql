@@ -2,6 +2,8 @@
  * Moves a batch of matching dead letters back to their partitions, oldest first, and returns one result for each.
  * Each dead letter moves only once, so runs can overlap and an interrupted run can be restarted.
  *
+ * README.md explains the results.
+ *
  * Locks:     partitions in id order FOR NO KEY UPDATE SKIP LOCKED, then their dead letters SKIP LOCKED. Never waits:
  *            a locked row is reported as busy and can be replayed individually.
  * Isolation: READ COMMITTED only.
@@ -45,6 +47,7 @@ BEGIN
     ELSIF NOT p_dry_run THEN
         PERFORM queen._require_push_unpaused();
     END IF;
+    -- Choose the batch: the first row, and further ones up to 4 MiB.
     SELECT array_agg(x.id ORDER BY x.failed_at, x.id), array_agg(x.partition_id ORDER BY x.failed_at, x.id),
         array_agg(x.failed_at ORDER BY x.failed_at, x.id)
     INTO v_ids, v_partition_ids, v_times
@@ -121,15 +124,17 @@ BEGIN
         v_handled := v_handled || r_batch.ids;
     END LOOP;
 
-    -- Give the reason for each of the others, or in a dry run predict the result of all.
+    -- Give the reason for each of the others, or in a dry run predict the result of all. One that is gone has '' and the epoch in
+    -- place of its fields. The three errors say that it is a child whose parent has continued without it, that it would fail
+    -- again without a rewind, and that it cannot be stored or delivered.
     RETURN QUERY
     SELECT given.id, verdict.result, coalesce(letter.queue, ''), coalesce(letter.partition, ''),
            coalesce(letter.consumer_group, ''), coalesce(letter.transaction_id, ''), coalesce(letter.failed_at, 'epoch'),
-           NULL::uuid, NULL::bigint,
-           CASE WHEN letter.rewind_error IS NOT NULL THEN 'QN400' WHEN verdict.result = 'failed' THEN 'QN409' END,
+           NULL::uuid AS message_id, NULL::bigint AS "offset",
+           CASE WHEN letter.rewind_error IS NOT NULL THEN 'QN400' WHEN verdict.result = 'failed' THEN 'QN409' END AS code,
            CASE verdict.result WHEN 'failed' THEN coalesce(letter.rewind_error, letter.replay_error)
                WHEN 'caught' THEN letter.caught_error
-               WHEN 'busy' THEN 'another session holds the partition; try again' END
+               WHEN 'busy' THEN 'another session holds the partition; try again' END AS error
     FROM (SELECT unnest(p_ids) EXCEPT SELECT unnest(v_handled)) given (id)
     LEFT JOIN LATERAL (
         SELECT l.id, q.name AS queue, p.name AS partition, l.consumer_group, l.transaction_id, l.failed_at,

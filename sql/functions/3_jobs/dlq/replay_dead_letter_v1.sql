@@ -39,6 +39,7 @@ BEGIN
     IF r_from.id IS NOT NULL THEN
         r_to := queen._replay_target(p_id, r_from.partition_id, p_queue, p_partition, v_tenant);
         PERFORM queen._check_replay_rules(p_id, v_tenant, r_to.queue, r_to.partition_id) WHERE r_to.queue <> r_from.queue;
+        -- Reserve the unique key now, while waiting is safe, because it precedes the partition in the lock order.
         PERFORM FROM queen.log_dlq d, queen._unique_key(d.headers) k (key),
             queen._reserve_keys(v_tenant, r_to.queue, array_remove(ARRAY[k.key], NULL))
         WHERE d.id = p_id AND r_to.queue IS NOT NULL;
@@ -46,6 +47,7 @@ BEGIN
     END IF;
     IF r_part.id IS NOT NULL THEN
         PERFORM FROM queen.log_dlq d WHERE d.id = p_id FOR UPDATE;
+        -- By default, only the group that failed receives the message if it stays in its queue.
         SELECT * INTO r_out FROM queen._move_dead_letters((SELECT q FROM queen.queues q WHERE q.id = r_part.queue_id),
             ARRAY[p_id], ARRAY[r_part.id], coalesce(p_only_group, r_to.queue = r_from.queue),
             p_sealed_payload, p_by_id => true);

@@ -23,6 +23,9 @@ END $$;
  * Returns the highest _requested_offset of a task's jobs after p_after that are unfinished, or with p_or_completed
  * completed, or NULL. One that retention has deleted counts as completed unless it has left a dead letter.
  *
+ * A job's _requested_offset is the offset that it first had, which for a redriven message is below its own. tasks is the group of a task
+ * with one_run_per.
+ *
  * Bounds:    the open messages, cancellations, dead letters, redrives and outcomes of the partition after p_after.
  */
 CREATE OR REPLACE FUNCTION queen._newest_request(p_partition_id uuid, p_after bigint, p_or_completed boolean) RETURNS bigint
@@ -32,11 +35,12 @@ DECLARE
     v_last bigint;
     v_newest bigint;
 BEGIN
+    -- Of the unknown offsets, only those below the log start count, which retention has deleted.
     SELECT range_agg(CASE WHEN s.state = 'unknown' THEN s.offsets * queen._offsets(0, h.log_start - 1) ELSE s.offsets END) INTO v_offsets
     FROM queen.partition_head h, queen._states(h.id, 'tasks', p_after + 1, h.head_offset, clock_timestamp()) s
     WHERE h.id = p_partition_id
-      AND (s.state IN ('pending', 'running', 'retrying') OR p_or_completed AND s.state IN ('canceling', 'completed', 'unknown'));
-    -- The loop ends at the last message that is not a redrive.
+      AND (s.state IN ('pending', 'running', 'retrying') OR (p_or_completed AND s.state IN ('canceling', 'completed', 'unknown')));
+    -- Go backward from the highest offset. The loop ends at the last message that is not a redrive.
     WHILE upper(v_offsets) - 1 > coalesce(v_newest, -1) LOOP
         v_last := upper(v_offsets) - 1;
         v_newest := greatest(v_newest, queen._requested_offset(p_partition_id, v_last));

@@ -35,6 +35,7 @@ BEGIN
     END IF;
     v_name := coalesce(p_partition,
         CASE WHEN r_from.was_spread AND v_queue_id <> r_from.queue_id THEN 'Default' ELSE r_from.name END);
+    -- For a new destination, choose the partition as a push would. Otherwise stay, unless a pooled partition is locked.
     IF p_partition IS NOT NULL OR v_queue_id <> r_from.queue_id THEN
         v_name := coalesce((
             SELECT queen._spread_target(v_name, 'dlq:' || p_id, queen._spread_width(q.spread_partitions, q.ordered),

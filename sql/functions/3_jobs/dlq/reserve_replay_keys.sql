@@ -25,6 +25,7 @@ BEGIN
         RETURN p_replays;
     END IF;
     IF queen._has_one_run_per(r_queue.tenant_id, r_queue.name) THEN
+        -- Find the mixed partitions, and the jobs that lose their keys. A redriven job has an id that begins with dlq:.
         v_jobs := queen._replays_as_jobs(p_replays);
         v_mixed := ARRAY(
             SELECT u.partition FROM unnest(p_replays) u GROUP BY u.partition, u.partition_id HAVING (
@@ -37,9 +38,10 @@ BEGIN
                   AND x.reference IS NOT NULL OFFSET 0) k
             WHERE j.partition = ANY (v_mixed) AND (k.parts).partition = j.partition AND starts_with((k.parts).transaction_id, 'dlq:'));
     END IF;
+    -- Reserve the keys. The jobs that have ended or are outdated do not count as holders.
     v_held := queen._try_reserve_keys(r_queue.tenant_id, r_queue.name, v_keys, queen._ended_references(r_queue, p_replays) || v_outdated);
     v_is_busy := v_held IS NULL;
-    -- In a mixed partition, all replays with the same key run, and only the last takes it.
+    -- In a mixed partition, all replays with the same key run, and only the last takes it. trim_array leaves out that one.
     FOR v_item IN
         SELECT unnest(trim_array(array_agg(j.item ORDER BY j.item), 1)) FROM unnest(v_jobs) j
         WHERE j.partition = ANY (v_mixed) AND j.unique_key <> ALL (v_held) GROUP BY j.partition, j.unique_key
@@ -71,6 +73,7 @@ DECLARE
     v_jobs queen._new_job[] := '{}';
 BEGIN
     FOREACH r_replay IN ARRAY p_replays LOOP
+        -- tasks is the group of such a task. An only_group of NULL includes it.
         CONTINUE WHEN r_replay.result IS NOT NULL OR r_replay.only_group <> 'tasks'
             OR queen._is_default_or_spread(r_replay.partition);
         r_job.item := r_replay.item;
@@ -94,6 +97,7 @@ BEGIN
         SELECT x.reference
         FROM unnest(p_replays) replay
         CROSS JOIN LATERAL (
+            -- The dead letter, if the task's group has recorded that its message ended as one.
             SELECT y.partition_id, y."offset", (SELECT p.name FROM queen.log_partitions p WHERE p.id = y.partition_id) AS partition
             FROM queen.log_dlq y
             WHERE y.id = replay.dlq_id AND (

@@ -1,6 +1,9 @@
 /*
  * Builds the response of GET /api/v1/dlq/summary.
  *
+ * It groups the newest 10,000 matches by the signature of their errors, and lists the 50 most frequent. caught and needRewind count those
+ * that a redrive by filters would keep back; see README.md.
+ *
  * Bounds:    the matching dead letters, and 100 small payloads of each cause; as _count_left for 10,000.
  */
 CREATE OR REPLACE FUNCTION queen.summarize_dead_letters_v1(
@@ -55,6 +58,7 @@ BEGIN
                     'queues', c.queues[1:5],
                     'firstFailedAt', queen._utc_ms(c.first),
                     'lastFailedAt', queen._utc_ms(c.last),
+                    -- Django's tasks share a queue, and have their names in the payloads.
                     'functions', (
                         SELECT (array_agg(DISTINCT n.name))[1:5]
                         FROM unnest(c.newest) u (id) CROSS JOIN LATERAL (
@@ -64,6 +68,7 @@ BEGIN
                         WHERE n.name IS NOT NULL))) ORDER BY c.n DESC, c.signature), '[]')
                 FROM (SELECT * FROM cause x ORDER BY x.n DESC, x.signature LIMIT 50) c))
         FROM (SELECT coalesce(sum(c.n), 0) AS n FROM cause c) totals,
+            -- Only the jobs of tasks, whose queues record completions, can be kept back.
             queen._count_left(ARRAY(
                 SELECT unnest(g.ids) FROM (SELECT s.queue, array_agg(s.id) AS ids FROM sample s GROUP BY s.queue) g
                 WHERE (SELECT queen._records_completions(q.id) FROM queen._named_queue(v_tenant, g.queue) q)),

@@ -1,6 +1,7 @@
 -- A queue with the option feedQueue is the source of a feed, and the queue that it names is the target. The checks in
 -- this file keep every target in existence, numbered, of a fixed size, uncompacted and encrypted like its sources, so that
--- a step of the feed can rely on that.
+-- a step of the feed can rely on that. A feed copies every message of its source to the target, as a consumer group of the source.
+-- feed_queue is '' in a queue without one.
 
 -- Returns the name of the first queue that feeds a queue, or NULL. VOLATILE, so that it sees a feed whose configuration
 -- the caller has waited for.
@@ -33,6 +34,8 @@ END $$;
  * Validates a change of options against the feeds from and to a queue. A new feed's group is registered at once, so
  * that it holds retention before its first step.
  *
+ * r_before is the queue before the change, and r_queue after it.
+ *
  * Locks:     the caller holds the queue row. The target FOR SHARE, which waits for a change or deletion of it. If
  *            feedQueue changes, the feed's lock, and as _register_group.
  * Isolation: READ COMMITTED.
@@ -43,7 +46,8 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     c_loss CONSTANT text := 'the feed uses partition names as keys, so only the newest message of each source partition would be kept';
     r_target queen.queues;
-    v_source text := queen._feed_source(r_queue);
+    v_source text := queen._feed_source(r_queue); -- NULL unless this queue is a target
+    -- The first changed option that matters to a feed.
     v_option text := CASE
         WHEN r_queue.feed_queue <> r_before.feed_queue THEN 'feedQueue'
         WHEN r_queue.encryption_enabled <> r_before.encryption_enabled THEN 'encryptionEnabled'
@@ -55,6 +59,7 @@ BEGIN
             to_json(v_source), c_loss), 'cleanupPolicy');
     ELSIF v_option IS NULL THEN
         RETURN;
+    -- A target can change none of them. If it names itself as its feedQueue, the next branch has the better error.
     ELSIF v_source IS NOT NULL AND r_queue.feed_queue <> r_queue.name THEN
         PERFORM queen._raise('QN400', format('%s cannot change while queue %s has this queue as its feedQueue',
             v_option, to_json(v_source)), v_option);

@@ -1,5 +1,6 @@
 /*
- * Pushes the messages that a feed has popped, and gives back those that it cannot push now. The messages of a source
+ * Pushes the messages that a feed has popped, and gives back those that it cannot push now, so that a later step pops them again.
+ * The messages of a source
  * partition must be adjacent and in order. Normally one push stores them all. After an error, the push is halved until
  * it succeeds or has only the message at fault, so that the messages before that one and those of other partitions are
  * still copied.
@@ -12,9 +13,9 @@ CREATE OR REPLACE FUNCTION queen._copy_feed(r_target queen.queues, p_messages qu
 RETURNS queen.feed_step_row
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r_out queen.feed_step_row := ROW(0, false, '{}'::text[]);
+    r_out queen.feed_step_row := ROW(0, false, '{}'::text[]); -- copied, done, warnings
     v_deadline timestamptz := clock_timestamp() + interval '1 second';
-    v_size integer := cardinality(p_messages);
+    v_size integer := cardinality(p_messages); -- how many of the remaining messages the next push takes
     v_free integer[];
 BEGIN
     WHILE cardinality(p_messages) > 0 LOOP
@@ -23,7 +24,7 @@ BEGIN
             r_out.copied := r_out.copied + v_size;
             p_messages := p_messages[v_size + 1 :];
             v_size := 2 * v_size;
-        EXCEPTION WHEN lock_not_available THEN
+        EXCEPTION WHEN lock_not_available THEN -- continue with the messages whose partition in the target (number) is free
             v_free := queen._lock_free_numbers(r_target, ARRAY(SELECT DISTINCT m.number FROM unnest(p_messages) m));
             PERFORM queen._give_back(r_target,
                 ARRAY(SELECT m FROM unnest(p_messages) m WHERE m.number <> ALL (v_free)));
@@ -32,7 +33,7 @@ BEGIN
             OR system_error THEN
             RAISE;
         WHEN OTHERS THEN
-            IF v_size = 1 THEN
+            IF v_size = 1 THEN -- this is the message at fault; give it back with the rest of its source partition
                 r_out.warnings := r_out.warnings || format('offset %s of partition %s cannot be copied: %s',
                     p_messages[1].at, to_json(p_messages[1].partition), sqlerrm);
                 v_size := (SELECT count(*) FROM unnest(p_messages) m WHERE m.partition_id = p_messages[1].partition_id);
@@ -70,6 +71,7 @@ BEGIN
            array_agg(queen._feed_headers(m.headers, m.key)) AS headers
     INTO r
     FROM unnest(p_messages) m;
+    -- For the rules of a task, each message is a group of its own. It counts as already accepted, so that no rule refuses it.
     IF r_target.kind = 'task' THEN
         SELECT array_agg(r_target.name) AS queues, array_agg(queen._spread_name(n)) AS partitions, array_agg(1) AS counts,
             array_agg(clock_timestamp()) AS times

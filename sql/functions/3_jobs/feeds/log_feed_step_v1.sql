@@ -16,7 +16,7 @@ SET search_path = queen, pg_catalog, pg_temp
 AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait('50ms');
-    r_out queen.feed_step_row := ROW(0, true, '{}'::text[]);
+    r_out queen.feed_step_row := ROW(0, true, '{}'::text[]); -- copied, done, warnings
     r_source queen.queues;
     r_target queen.queues;
     r_pop queen._pop_request;
@@ -33,7 +33,7 @@ BEGIN
     IF r_source.id IS NOT NULL THEN
         r_pop := queen._feed_pop(r_source, least(p_max_rows, 1000));
         IF queen._is_paused('maintenance_mode') OR queen._is_paused('pop_maintenance_mode') THEN
-            PERFORM queen._touch_group(r_pop.queue_id, r_pop.consumer_group);
+            PERFORM queen._touch_group(r_pop.queue_id, r_pop.consumer_group); -- the group is not idle, although it does not pop
         ELSE
             v_slices := queen._pop(r_pop, p_ids => NULL);
         END IF;
@@ -62,6 +62,8 @@ BEGIN
         SELECT ROW(m.partition_id, m.partition, m.number, coalesce(m.kept, m.counted), m.payload, m.key, m.trace_id,
             m.producer_sub, m.headers)::queen._feed_message
         FROM (
+            -- A slice is a run of messages from one segment. A compacted one lists the offsets that are kept; otherwise they are
+            -- consecutive.
             SELECT s.partition_id, s.partition, s.number, unnest(s.offsets) AS kept,
                    generate_series(s.first_offset, s.first_offset + cardinality(s.payloads) - 1) AS counted,
                    unnest(s.payloads) AS payload, unnest(s.keys) AS key, unnest(s.trace_ids) AS trace_id,

@@ -20,7 +20,7 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();
     v_wanted jsonb := queen._parse_definition(p_definition);
-    v_admin boolean := coalesce(p_change_limits, true);
+    v_may_change_limits boolean := coalesce(p_change_limits, true);
     v_created boolean;
     r_queue queen.queues;
     v_applied jsonb;
@@ -29,11 +29,11 @@ DECLARE
     v_reason text;
 BEGIN
     PERFORM queen._require_read_committed();
-    v_created := queen.ensure_job_queue_v1(p_queue, v_wanted, p_tenant_id, v_admin);
+    v_created := queen.ensure_job_queue_v1(p_queue, v_wanted, p_tenant_id, v_may_change_limits);
     SELECT q.* INTO r_queue
     FROM queen.queues q
     WHERE q.tenant_id = queen._tenant(p_tenant_id) AND q.name = p_queue COLLATE "C" AND q.deleted_at IS NULL
-      AND q.records_completions
+      AND q.records_completions -- a task has defined it
     FOR NO KEY UPDATE;
     IF NOT FOUND THEN
         PERFORM queen._raise('40001', format('queue %s is being deleted and created at the same time', to_json(p_queue)));
@@ -50,12 +50,13 @@ BEGIN
             'would run twice; give the changed task a new name, and keep the old one until its jobs have ended '
             '(docs/jobs/deployments.md#renaming-or-removing-a-task)', to_json(r_queue.name)), 'conflation');
     END IF;
-    r_own := queen._rank_definition(r_queue, v_wanted, v_admin, coalesce(p_reports, false));
+    r_own := queen._rank_definition(r_queue, v_wanted, v_may_change_limits, coalesce(p_reports, false));
     v_result := queen._enforce_definition(r_queue);
 
     PERFORM queen._raise('QN409', format('queue %s is unordered, but its task needs order; set the queue''s option '
         'ordered to true, or give the task another name', to_json(q.name)), 'ordered')
     FROM queen.queues q WHERE q.id = r_queue.id AND NOT q.ordered AND v_wanted -> 'ordered' = 'true' AND r_own.state = 'active';
+    -- Warn if the queue does not follow this worker's definition.
     SELECT CASE
         WHEN r_own.state = 'retired' THEN format('has the options of definition %s, because an operator has retired this worker''s; '
             'that returns when no other definition has a worker', f.number)

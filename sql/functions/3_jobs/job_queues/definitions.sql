@@ -31,6 +31,7 @@ BEGIN
         '{bare,defaults,firstMembers,firstTypes,names,required,variadic}', '{}');
     PERFORM queen._raise('QN400', format('jobs.parameters.%s must be a JSON %s', m.key,
         t.type || CASE WHEN t.type = 'boolean' THEN '' ELSE ' of strings' END), 'jobs.parameters.' || m.key)
+    -- names is required, so a null stands in for a missing one and fails the check. The path finds an element that is no string.
     FROM jsonb_each('{"names": null}' || p_parameters) m,
         LATERAL (SELECT CASE WHEN m.key IN ('bare', 'variadic') THEN 'boolean' WHEN m.key = 'defaults' THEN 'object' ELSE 'array' END) t (type)
     WHERE jsonb_typeof(m.value) <> t.type OR m.value @? 'strict $.**{1} ? (@.type() != "string")';
@@ -78,7 +79,7 @@ BEGIN
         PERFORM queen._raise('QN400', 'a task with one run for each key cannot have a mailbox, because a job that a newer one '
             'replaces would not read its values', 'jobs.mailbox');
     END IF;
-    IF p_definition -> 'retryLimit' < '0' AND p_definition -> 'retryLimit' <> 'null' THEN
+    IF p_definition -> 'retryLimit' < '0' AND p_definition -> 'retryLimit' <> 'null' THEN -- the JSON null sorts below numbers
         PERFORM queen._raise('QN400', 'retryLimit must not be negative', 'retryLimit');
     END IF;
     RETURN queen._full_definition(p_definition);
@@ -93,6 +94,7 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._apply_definition(r_queue queen.queues, p_group text, p_changes jsonb) RETURNS jsonb
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
+    -- The members are options of the queue, limits of the group, or these three, which are applied elsewhere.
     v_options jsonb := p_changes - '{conflation,jobs,schedules}'::text[] - queen._definition_limits();
     v_limits jsonb := p_changes - '{conflation,jobs,schedules}'::text[] - ARRAY(SELECT jsonb_object_keys(v_options));
     v_result jsonb;
@@ -107,31 +109,35 @@ BEGIN
     RETURN coalesce(v_result -> 'warnings', '[]');
 END $$;
 
--- Records the definition that has been applied to a queue, which makes it that of a task. Definitions for another group
--- belong to an earlier queue of that name. The caller holds the queue row, and r_queue is from before the definition was
--- applied: if the queue was not spread then, its hashed partitions have no ids that job_ids lacks.
+-- Records the definition that has been applied to a queue, which makes it that of a task (records_completions). The caller holds
+-- the queue row, and r_queue is from before the definition was applied.
 CREATE OR REPLACE FUNCTION queen._store_definition(r_queue queen.queues, p_definition jsonb, p_created_queue boolean)
 RETURNS void
 LANGUAGE sql VOLATILE AS $$
+    -- job_ids has the ids that the spread partitions receive from ids_recorded_from on. If the queue has never been spread, it lacks none.
     UPDATE queen.queues q
     SET kind = 'task', records_completions = true,
         ids_recorded_from = CASE WHEN r_queue.ever_spread THEN clock_timestamp() ELSE '-infinity' END
     WHERE q.id = r_queue.id AND NOT q.records_completions;
+    -- The flag says that an object can be both the arguments of the task and the first of them. It is written only if it changes.
     UPDATE queen.queues q SET checks_own_calls = NOT q.checks_own_calls
     WHERE q.id = r_queue.id AND q.checks_own_calls <> queen._checks_own_calls(p_definition #> '{jobs,parameters}');
-    -- A value can precede every step, and from then on a pop must tell a worker without steps to leave the job.
+    -- A value in the mailbox can precede every step, and from then on a pop must tell a worker without steps to leave
+    -- the job.
     UPDATE queen.queues q SET has_journals = true WHERE q.id = r_queue.id AND NOT q.has_journals AND p_definition -> 'jobs' ? 'mailbox';
     INSERT INTO queen.queue_definitions (tenant_id, queue, queue_id, definition, created_queue)
     VALUES (r_queue.tenant_id, r_queue.name, r_queue.id, p_definition, p_created_queue)
     ON CONFLICT (tenant_id, queue) DO UPDATE
     SET queue_id = excluded.queue_id, definition = excluded.definition, created_queue = excluded.created_queue,
         expires_at = NULL;
+    -- A task cannot change its conflation, so the definitions with another one belong to an earlier queue of that name.
     DELETE FROM queen.task_definitions t
     WHERE t.tenant_id = r_queue.tenant_id AND t.queue = r_queue.name AND t.definition -> 'conflation' <> p_definition -> 'conflation'
 $$;
 
 -- Gives a queue that a push or pop has created the definition of its deleted predecessor. Running workers and producers
 -- would otherwise continue on an ordered queue without limits, crash protection or retention.
+-- expires_at is set in the definition of a deleted queue.
 CREATE OR REPLACE FUNCTION queen._inherit_definition(r_queue queen.queues) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN

@@ -22,7 +22,7 @@ DECLARE
 BEGIN
     PERFORM FROM queen.queues q
     WHERE q.tenant_id = v_tenant AND q.name = p_queue COLLATE "C" AND q.deleted_at IS NULL
-      AND q.records_completions;
+      AND q.records_completions; -- a task has defined it
     IF FOUND THEN
         RETURN false;
     END IF;
@@ -37,6 +37,7 @@ BEGIN
     IF r_queue.id IS NULL THEN
         PERFORM queen._decide_task(v_tenant, p_queue); -- it has been defined or deleted meanwhile
     ELSIF v_created OR current_setting('transaction_isolation') = 'read committed' THEN
+        -- Only a worker's definition creates schedules. The last argument says that the task has the queue to itself.
         PERFORM queen._first_definition(r_queue, queen._parse_definition(p_definition) - 'schedules'
             - CASE WHEN NOT p_change_limits THEN queen._definition_limits() ELSE '{}' END, NOT queen._shares_log(r_queue));
     ELSIF r_queue.kind = 'undecided' THEN

@@ -1,6 +1,8 @@
 -- A task fills the options of its queue that nobody has set, so that the result does not depend on whether an enqueue, a
 -- schedule, an operator or the task itself has created the queue. Up to release 8, a task could also share another program's
--- log. Its definition then lacks created_queue, and it leaves order and retention as they are.
+-- log. Its definition then lacks created_queue, which is passed as p_owns, and it leaves order and retention as they are.
+--
+-- queues.set_options lists the options that somebody has set. It is NULL in a queue of release 5 or earlier, where all count as set.
 
 -- Returns the options of a queue that a definition creates. An outage fails many independent jobs at once, so their
 -- retries last for more than three hours.
@@ -18,7 +20,7 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
         WHEN p_owns THEN queen._job_defaults()
         WHEN r_queue.set_options IS NULL THEN '{}'
         ELSE queen._job_defaults() - '{completedRetentionSeconds,leaseTime,retentionEnabled}'::text[]
-            - CASE WHEN r_queue.dead_letter_queue OR r_queue.dlq_after_max_retries THEN '' ELSE 'maxDeliveries' END
+            - CASE WHEN r_queue.dead_letter_queue OR r_queue.dlq_after_max_retries THEN '' ELSE 'maxDeliveries' END -- '' removes nothing
         END
 $$;
 
@@ -70,9 +72,11 @@ BEGIN
     IF p_owns AND r_queue.set_options IS NULL THEN
         r_queue := queen._infer_set_options(r_queue.id);
     END IF;
+    -- Collect what the definition must not change: the options that are set, the order, retention, and the group's existing limits.
     v_set := r_queue.set_options || CASE WHEN NOT p_owns OR queen._needs_order(r_queue) THEN '{ordered}'::text[] END
         || CASE WHEN queen._has_own_limits(r_queue) THEN '{retentionEnabled}'::text[] END
         || ARRAY(SELECT json_object_keys(json_strip_nulls(queen._controls_if_any(r_queue.id, v_group))));
+    -- An enqueue without a definition has subscribed queue mode. If the task's first definition needs another group, that replaces it.
     PERFORM queen._leave_queue_mode(r_queue)
     WHERE v_group <> '__QUEUE_MODE__' AND NOT r_queue.records_completions AND NOT queen._is_task_group(r_queue.id, v_group);
     PERFORM queen._apply_definition(r_queue, v_group, (queen._task_defaults(r_queue, p_owns) || p_definition) - v_set);
@@ -95,14 +99,14 @@ DECLARE
 BEGIN
     DELETE FROM queen.consumer_groups_metadata m WHERE m.queue_id = r_queue.id AND m.consumer_group = '__QUEUE_MODE__';
     DELETE FROM queen.group_activity a WHERE a.queue_id = r_queue.id AND a.consumer_group = '__QUEUE_MODE__';
-    IF NOT FOUND THEN
+    IF NOT FOUND THEN -- queue mode has never popped, so it has no cursors
         RETURN;
     END IF;
     v_ids := ARRAY(SELECT p.id FROM queen.log_partitions p WHERE p.queue_id = r_queue.id);
     IF EXISTS (
         SELECT FROM queen.log_consumers c
         WHERE c.partition_id = ANY (v_ids) AND c.consumer_group = '__QUEUE_MODE__'
-          AND (c.committed >= coalesce(c.first_received, 0) OR c.worker_id IS NOT NULL)) THEN
+          AND (c.committed >= coalesce(c.first_received, 0) OR c.worker_id IS NOT NULL)) THEN -- it has passed a message, or has a lease
         PERFORM queen._raise('QN409', format('task %s cannot have one_run_per, because a consumer without a group has already received '
             'its jobs, which would run twice; give the task another name', to_json(r_queue.name)), 'conflation');
     END IF;
@@ -112,6 +116,9 @@ END $$;
 /*
  * Records the options that a call of configure_queue_v1 sets or resets. Returns the column values that the queue's task
  * has for the latter.
+ *
+ * p_options are the options as the caller has given them, and p_columns the columns that the call changes. An option is reset if its column
+ * changes although it has no value in p_options.
  *
  * Locks:     the caller holds the queue row.
  */
@@ -126,7 +133,7 @@ BEGIN
         r_queue := queen._infer_set_options(r_queue.id);
     END IF;
     SELECT array_agg(o.key) FILTER (WHERE p_columns ? o.column_name AND NOT v.is_given),
-        array_agg(o.key ORDER BY o.pos) FILTER (WHERE v.is_given OR NOT p_columns ? o.column_name AND o.key = ANY (r_queue.set_options))
+        array_agg(o.key ORDER BY o.pos) FILTER (WHERE v.is_given OR (NOT p_columns ? o.column_name AND o.key = ANY (r_queue.set_options)))
     INTO v_reset, v_set
     FROM queen._option_catalog() o, LATERAL (SELECT coalesce(p_options -> o.key <> 'null', false) AS is_given) v;
     UPDATE queen.queues q SET set_options = coalesce(v_set, '{}') WHERE q.id = r_queue.id AND q.set_options <> coalesce(v_set, '{}');

@@ -57,9 +57,10 @@ LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     INSERT INTO queen.consumer_groups_metadata (tenant_id, consumer_group, queue_id, subscription_mode,
         subscription_timestamp, conflation, cursors_deleted_at)
-    SELECT r_queue.tenant_id, p_group, r_queue.id, 'all', 'epoch', p_group <> '__QUEUE_MODE__',
+    SELECT r_queue.tenant_id, p_group, r_queue.id, 'all', 'epoch', p_group <> '__QUEUE_MODE__', -- only the group tasks conflates
         -- Messages that retention has deleted until now must not be reported as skipped.
         (SELECT clock_timestamp() FROM queen.log_partitions p WHERE p.queue_id = r_queue.id LIMIT 1)
+    -- A reset is a seek or deletion of the group that has not finished.
     WHERE (queen._stored_subscription(r_queue.id, p_group)).id IS NULL AND NOT queen._has_reset(r_queue.id, p_group)
     ON CONFLICT DO NOTHING;
 END $$;
@@ -90,6 +91,7 @@ BEGIN
     IF r_queue.kind <> 'task' THEN
         RETURN p_object;
     END IF;
+    -- The closing brace is replaced as text, because jsonb would reorder the members.
     RETURN (left(p_object::text, -1) || ', "asTask" : '
         || json_build_object('consumerGroup', queen._task_group(r_queue.id))::text || '}')::json;
 END $$;

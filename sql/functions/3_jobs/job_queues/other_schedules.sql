@@ -16,7 +16,8 @@ BEGIN
     RETURN r_schedule;
 END $$;
 
--- Returns a schedule in the stored form of its call. A unique key that has been computed from the payload is computed again.
+-- Returns a schedule whose payload has the form that a Python task's own code would give it; see 2_log/push/stored_call.sql.
+-- A unique key that has been computed from the payload is computed again.
 -- p_is_own marks a call of the task's own code. Raises as _apply_parameters.
 CREATE OR REPLACE FUNCTION queen._with_stored_call(r_schedule queen.schedules, p_is_own boolean) RETURNS queen.schedules
 LANGUAGE plpgsql VOLATILE AS $$
@@ -31,6 +32,7 @@ BEGIN
     ELSIF p_is_own THEN
         v_rules := jsonb_build_object('parameters', v_rules -> 'parameters', 'own', true);
     END IF;
+    -- The key comes from the payload if there is none yet and the task is unique, or if it equals the payload's SHA-256 key.
     v_is_unique := NOT r_schedule.encrypted AND CASE WHEN r_schedule.headers ->> 'regent-unique-key' IS NULL THEN v_rules ? 'unique'
         WHEN r_schedule.headers ->> 'regent-unique-key' ~ '^[0-9a-f]{64}$'
             THEN r_schedule.headers -> 'regent-unique-key' = queen._schedule_headers(r_schedule.payload,
@@ -70,6 +72,7 @@ BEGIN
     ELSIF v_rules ? 'needsPartition' THEN
         r_schedule.partition := queen._key_partition(r_schedule.partition);
     END IF;
+    -- The schedule's own headers win over the rules.
     r_schedule.headers :=
         jsonb_strip_nulls(jsonb_build_object('regent-unique-key', v_key, 'regent-expires-ms', v_rules ->> 'expiresMs',
         'regent-priority', CASE WHEN NOT v_has_partition THEN v_rules ->> 'priority' END)) || coalesce(nullif(r_schedule.headers, 'null'), '{}');

@@ -9,6 +9,7 @@
  * call. Its definition ranks below those of workers that report themselves, and without any such worker the last call wins.
  */
 
+-- Returns how long a definition stays active without a worker, while another has one.
 CREATE OR REPLACE FUNCTION queen._lapse_period() RETURNS interval
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT interval '5 minutes'
@@ -54,10 +55,11 @@ LANGUAGE sql STABLE AS $$
         t.definition || jsonb_build_object('ordered', bool_or(t.definition -> 'ordered' = 'true') OVER ())
     FROM queen.task_definitions t
     WHERE t.tenant_id = p_tenant_id AND t.queue = p_queue AND t.state = 'active'
-    ORDER BY t.reported_at IS NULL, t.number DESC LIMIT 1
+    ORDER BY t.reported_at IS NULL, t.number DESC LIMIT 1 -- those of workers that report come first
 $$;
 
--- Returns the members that a queue cannot get from its definition in force.
+-- Returns the members that a queue cannot get from its definition in force: ordered if the task shares the queue with another
+-- program (not p_owns), and the limits if the definition's sender may not change them.
 CREATE OR REPLACE FUNCTION queen._withheld_members(p_owns boolean, p_may_change_limits boolean) RETURNS text[]
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT CASE WHEN NOT p_owns THEN '{ordered}'::text[] ELSE '{}' END
@@ -67,6 +69,8 @@ $$;
 /*
  * Records that a worker has a definition, lets others lapse, and returns the worker's. The newest 100 are remembered.
  * If its definition is retired, the worker has started after that: log_report_worker_v1 causes no call for an earlier one.
+ *
+ * p_reports means that the caller is a worker that reports itself regularly.
  *
  * Locks:     the caller holds the queue row. Then the queue's task_definitions.
  */
@@ -81,6 +85,7 @@ DECLARE
     r_own queen.task_definitions;
     v_replaces_all boolean;
 BEGIN
+    -- An unknown definition gets the next number.
     INSERT INTO queen.task_definitions (tenant_id, queue, number, definition)
     SELECT r_queue.tenant_id, r_queue.name, coalesce(max(t.number), 0) + 1, p_definition
     FROM queen.task_definitions t WHERE t.tenant_id = r_queue.tenant_id AND t.queue = r_queue.name
@@ -94,6 +99,7 @@ BEGIN
     WHERE t.tenant_id = r_queue.tenant_id AND t.queue = r_queue.name AND t.definition = p_definition
     RETURNING t.* INTO r_own;
 
+    -- A caller that does not report replaces all other definitions, unless a worker has reported one lately.
     v_replaces_all := r_own.state = 'active' AND NOT EXISTS (
         SELECT FROM queen.task_definitions t
         WHERE t.tenant_id = r_own.tenant_id AND t.queue = r_own.queue AND t.reported_at > now() - queen._lapse_period());
@@ -123,6 +129,7 @@ BEGIN
     INTO STRICT r
     FROM queen.queue_definitions d, queen._definition_in_force(d.tenant_id, d.queue) f
     WHERE d.tenant_id = r_queue.tenant_id AND d.queue = r_queue.name;
+    -- A member that the code no longer has returns to the default of tasks, or else, as null, to that of queues.
     SELECT coalesce(jsonb_object_agg(k.key, coalesce(r.wanted -> k.key, queen._task_defaults(r_queue, r.owns) -> k.key, 'null')), '{}')
     INTO v_changes
     FROM jsonb_object_keys(r.wanted || r.applied) k (key)
@@ -130,6 +137,7 @@ BEGIN
     v_warnings := queen._apply_definition(r_queue, queen._definition_group(r.wanted), v_changes - r.withheld)
         || queen._definition_warnings(r_queue.id, r.wanted, v_changes, r.owns);
     PERFORM queen._apply_task_schedules(r_queue, r.wanted -> 'schedules');
+    -- Record what has been applied, without the members that the code has dropped.
     v_changes := v_changes - r.withheld;
     IF v_changes <> '{}' THEN
         PERFORM queen._store_definition(r_queue, (
@@ -160,6 +168,7 @@ BEGIN
                 v_actual -> w.key, w.value, CASE WHEN p_changes ? w.key AND w.key <> 'ordered'
                     THEN 'changing a limit needs the role admin' ELSE 'an operator has changed it' END)
             END ORDER BY w.key COLLATE "C"), '[]')
+        -- There is a warning for each member in which the queue differs, and one more if it never deletes completed jobs.
         FROM jsonb_each(p_changes || p_wanted) w
         WHERE v_actual -> w.key <> w.value AND (p_wanted ? w.key OR w.key = ANY (queen._definition_limits()))
     ) || CASE WHEN NOT r_queue.retention_enabled AND NOT r_queue.set_options @> '{retentionEnabled}'

@@ -25,6 +25,7 @@ BEGIN
     IF NOT FOUND THEN
         PERFORM queen._raise('QN404', format('queue %s has no definition %s', to_json(p_queue), p_number), 'number');
     END IF;
+    -- The next definition takes over, with its limits.
     UPDATE queen.task_definitions t SET state = 'active', may_change_limits = true
     WHERE t.tenant_id = r_queue.tenant_id AND t.queue = r_queue.name AND t.number = coalesce(
         (SELECT f.number FROM queen._definition_in_force(r_queue.tenant_id, r_queue.name) f),

@@ -1,4 +1,5 @@
 -- The member schedules of a definition lists the periodic jobs of a task. The queue has those of the definition in force.
+-- In the table schedules, such a row has its element of the list in the column definition, which is NULL for any other.
 
 -- Returns the schedule for an element of that list. Raises QN400 with the member as detail.
 CREATE OR REPLACE FUNCTION queen._task_schedule(p_member jsonb) RETURNS queen.schedules
@@ -18,6 +19,7 @@ BEGIN
     r_schedule.headers := queen._schedule_headers(r_schedule.payload, p_member - '{name,cron,timezone,payload}'::text[]);
     r_schedule.encrypted := false;
     r_schedule.definition := p_member;
+    -- These calls only validate. '-' stands in for the name of the queue.
     PERFORM queen._check_schedule_name('-', r_schedule.name), queen._parse_rule(r_schedule.cron, r_schedule.timezone, now());
     RETURN r_schedule;
 END $$;
@@ -33,7 +35,7 @@ BEGIN
     IF (CASE WHEN jsonb_typeof(p_schedules) = 'array' THEN jsonb_array_length(p_schedules) > 1000 ELSE true END) THEN
         PERFORM queen._raise('QN400', 'schedules must be an array of at most 1000 objects', 'schedules');
     END IF;
-    PERFORM queen._print_payloads(ARRAY[p_schedules]);
+    PERFORM queen._print_payloads(ARRAY[p_schedules]); -- only checks their size as text
     BEGIN
         FOR i IN 0..jsonb_array_length(p_schedules) - 1 LOOP
             v_name := (queen._task_schedule(p_schedules -> i)).name;
@@ -85,6 +87,7 @@ BEGIN
         SELECT s.* FROM queen.queue_definitions d, jsonb_populate_recordset(NULL::queen.schedules, d.ended_schedules) s
         WHERE d.tenant_id = r_queue.tenant_id AND d.queue = r_queue.name
     LOOP
+        -- updated_at is when the schedule ended. After more than a day, it continues from now on.
         IF r_schedule.fire_at < now() AND r_schedule.updated_at < now() - interval '24 hours' AND r_schedule.last_error IS NULL THEN
             r_schedule.next_at := queen._next_time(r_schedule.rule, now());
             r_schedule.fire_at := r_schedule.next_at;
@@ -92,7 +95,7 @@ BEGIN
         END IF;
         INSERT INTO queen.schedules VALUES (r_schedule.*) ON CONFLICT DO NOTHING;
     END LOOP;
-    IF FOUND THEN
+    IF FOUND THEN -- the loop has had a schedule
         UPDATE queen.queue_definitions d SET ended_schedules = NULL WHERE d.tenant_id = r_queue.tenant_id AND d.queue = r_queue.name;
     END IF;
 END $$;
@@ -113,6 +116,7 @@ BEGIN
     DELETE FROM queen.schedules s
     WHERE s.tenant_id = r_queue.tenant_id AND s.queue = r_queue.name AND s.definition IS NOT NULL
       AND s.name NOT IN (SELECT m ->> 'name' FROM jsonb_array_elements(p_schedules) m);
+    -- Store the schedules that are missing, or whose element of the list has changed.
     FOR v_member IN
         SELECT m FROM jsonb_array_elements(p_schedules) m
         WHERE m IS DISTINCT FROM (

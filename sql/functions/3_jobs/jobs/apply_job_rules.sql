@@ -37,8 +37,10 @@ BEGIN
     IF p_rules ? 'needsPartition' AND queen._is_default_or_spread(p_options ->> 'partition') THEN
         p_options := p_options || jsonb_build_object('partition', queen._key_partition(p_options ->> 'partition'));
     END IF;
+    -- An option that is the JSON null counts as missing.
     RETURN coalesce(nullif(p_options, 'null'), '{}') || jsonb_strip_nulls(jsonb_build_object(
         'unique', CASE WHEN coalesce(p_options -> 'unique', 'null') IN ('null', 'false') THEN p_rules -> 'unique' END,
+        -- The task's priority applies only if the job has none, as an option or a header, and has no key either.
         'priority', CASE WHEN coalesce(nullif(p_options -> 'priority', 'null'), nullif(p_options #> '{headers,regent-priority}', 'null'),
             nullif(nullif(p_options -> 'partition', 'null'), '"Default"')) IS NULL AND NOT p_rules ? 'needsPartition'
             THEN p_rules -> 'priority' END,

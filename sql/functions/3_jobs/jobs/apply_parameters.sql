@@ -1,4 +1,6 @@
--- These functions apply the rule parameters, which 2_log/push/stored_call.sql describes, to a job and its options.
+-- These functions apply the rule parameters, which 2_log/push/stored_call.sql describes, to a job and its options. The rule
+-- describes the function of a Python task, so that a call has the same payload and unique key from every producer. A payload is
+-- either an object with the arguments by name, or *bare*: the value of the first argument alone. It is *ambiguous* if it can be both.
 
 /*
  * Returns the unique key of the arguments by name, which leaves out those that equal their defaults. NULL means that of the
@@ -14,12 +16,15 @@ DECLARE
     v_others json;
     v_has_only_first boolean;
 BEGIN
+    -- v_others gets the arguments that differ from their defaults, which the rule has as hashes. The escapes that json's operators refuse
+    -- are hidden meanwhile.
     SELECT json_object_agg(a.key, a.value), bool_and(a.key = v_first) INTO v_others, v_has_only_first
     FROM (
         SELECT DISTINCT ON (m.key) m.key, m.value FROM json_each(queen._without_escapes(p_payload)) WITH ORDINALITY m (key, value, n)
         ORDER BY m.key, m.n DESC -- the last of two equal names counts
     ) a
     WHERE CASE WHEN v_defaults ? a.key THEN queen._payload_key(queen._with_escapes(a.value::text)) <> v_defaults ->> a.key ELSE true END;
+    -- A call with nothing but the first argument, or its default, must have the key of the bare payload.
     IF p_parameters @> '{"bare": true}' AND v_has_only_first THEN
         RETURN queen._payload_key(queen._with_escapes((v_others -> v_first)::text));
     ELSIF p_parameters @> '{"bare": true}' AND v_others IS NULL AND v_defaults ? v_first THEN
@@ -57,6 +62,7 @@ BEGIN
             RETURN;
         END IF;
     END IF;
+    -- r.reading tells how the payload was understood. An own call is converted only if it has the arguments by name.
     r := queen._stored_call(v_parameters, payload, v_headers);
     IF p_rules ? 'own' AND r.reading IS DISTINCT FROM 'names' THEN
         RETURN;

@@ -12,7 +12,7 @@ BEGIN
     RETURN r_arrival;
 END $$;
 
--- The function is inlined.
+-- Returns the reference of an arrival, which has the time of its enqueue. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._arrival_reference(p_queue text, r_arrival queen.arrivals) RETURNS text
 LANGUAGE sql STABLE AS $$
     SELECT queen._encode_reference(p_queue, r_arrival.key, r_arrival.id::text, p_offset => NULL, p_deliver_at => r_arrival.enqueued_at)
@@ -21,6 +21,7 @@ $$;
 -- Returns the partition that the status of an arrival shows. Like that of a stored job, its name has the priority.
 CREATE OR REPLACE FUNCTION queen._arrival_partition(r_arrival queen.arrivals) RETURNS text
 LANGUAGE sql IMMUTABLE AS $$
+    -- priority_base is 0 for normal priority, which gives Default. Another priority gets the name of its last pooled partition.
     SELECT coalesce(r_arrival.key, queen._spread_name(nullif(r_arrival.priority_base, 0) + queen._last_pooled()), 'Default')
 $$;
 
@@ -30,7 +31,7 @@ LANGUAGE sql STABLE AS $$
     SELECT queen._job_hash(r_queue.tenant_id, r_queue.name, coalesce(r_arrival.key, 'Default'), r_arrival.id::text)
 $$;
 
--- Does for an arrival what _message_jobs does for a message.
+-- Returns the status of an arrival in each group that reads its queue, or only in p_group, as _message_jobs does for a message.
 CREATE OR REPLACE FUNCTION queen._arrival_jobs(r_arrival queen.arrivals, p_queue text, p_group text) RETURNS SETOF queen.job_row_v2
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
@@ -60,6 +61,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     PERFORM queen._check_cancelable(r_arrival.queue_id, p_partition_id => NULL, p_group => p_group);
     UPDATE queen.arrivals a
+    -- Add the group once. '' stands for all groups.
     SET canceled_for = array_append(array_remove(a.canceled_for, coalesce(p_group, '')), coalesce(p_group, '')),
         canceled_at = coalesce(a.canceled_at, clock_timestamp())
     WHERE (a.queue_id, a.position, a.id) = (r_arrival.queue_id, r_arrival.position, r_arrival.id);
@@ -100,6 +102,7 @@ BEGIN
     SELECT queen._arrival_hash(r_queue, m.arrival), date_trunc('milliseconds', (m.arrival).enqueued_at), 'fired', m.partition_id, m."offset"
     FROM unnest(p_moved) m WHERE m.is_late
     ON CONFLICT DO NOTHING;
+    -- Move the signals that were stored under the arrival's hash to the journal of its message.
     PERFORM queen._follow_fired(array_agg((m.arrival).signal_hash), array_agg(m.partition_id), array_agg(m."offset"))
     FROM unnest(p_moved) m WHERE (m.arrival).signal_hash IS NOT NULL;
     INSERT INTO queen.log_cancellations (partition_id, "offset", queue_id, consumer_group, canceled_at)

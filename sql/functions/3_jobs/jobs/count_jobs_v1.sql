@@ -1,6 +1,10 @@
 /*
  * Counts the jobs of a queue by their state in a group.
  *
+ * The statistics divide a queue with very many partitions into *ranges* of partition ids, and store the total of each. A range is *done* if
+ * that total is current and the group has received all of its messages. Its total then counts as completed, and only its exceptions are
+ * read. The partitions of all other ranges, or of a queue without ranges, are read one by one.
+ *
  * Isolation: any; all reads use one snapshot.
  * Bounds:    the queue's timers and arrivals, and as _states for each partition, except those in current ranges in
  *            which the group has completed everything. Pending and completed messages are not read. With
@@ -50,6 +54,7 @@ BEGIN
             WHERE r.is_done AND h.queue_id = v_queue_id
             LIMIT abs(p_max_partitions::bigint) + 1 -- _sample_partitions rejects a negative number
         ),
+        -- The partitions outside the ranges that are done.
         others AS MATERIALIZED (
             SELECT * FROM queen._sample_partitions(v_queue_id, v_group, ARRAY(SELECT r.first_id FROM ranges r WHERE r.is_done),
                 p_max_partitions)
@@ -61,16 +66,19 @@ BEGIN
                 - coalesce(sum(e.head_offset - e.log_start + 1 - e.removed_frames), 0) AS completed
             FROM exceptions e
         ),
+        -- Count the offsets in each state. After compaction some offsets have no message, so _owed counts those after each end of a run.
         stored AS (
             SELECT s.state, sum(CASE WHEN s.state = 'dead_letter' OR h.removed_frames = 0 OR NOT queen._is_compacted(h.id) THEN upper(u) - lower(u)
                 ELSE queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, lower(u) - 1)
                     - queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, upper(u) - 1) END) AS jobs
             FROM examined h, queen._listed_states(h.id, v_group, h.head_offset, v_now) s, unnest(s.offsets) u
             GROUP BY 1),
+        -- Add the arrivals.
         counts AS (
             SELECT c.state, sum(c.jobs) AS jobs
             FROM (SELECT * FROM stored UNION ALL SELECT queen._arrival_state(a, v_group), 1 FROM queen._arrivals(v_queue_id) a) c
             GROUP BY 1)
+        -- partial is no state, but a further member that appears only if a limit was reached.
         SELECT json_object_agg(n.state, CASE WHEN n.state = 'partial' THEN 'true' ELSE to_json(CASE
             WHEN n.state = 'scheduled' THEN queen.count_timers_v1(p_queue, p_prefix => NULL, p_tenant_id => p_tenant_id)
             WHEN n.state = 'completed' AND d.is_partial IS NOT TRUE THEN coalesce(c.jobs, 0) + d.completed

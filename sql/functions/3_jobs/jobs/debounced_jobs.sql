@@ -4,6 +4,7 @@
 -- - With one_run_per, a later request for its key replaces it, whether that is still waiting or has run.
 -- - If it has taken its unique key from a running job, it waits until that predecessor has ended, so that the two never run at once.
 
+-- Reports whether a timer key is that of a job with a debounce key.
 CREATE OR REPLACE FUNCTION queen._is_debounced(p_timer_key text) RETURNS boolean
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT strpos(p_timer_key, queen._debounce_prefix()) > 0
@@ -37,6 +38,7 @@ BEGIN
         v_id := (queen._partition_ids(ARRAY[p_queue], ARRAY[r_job.partition], p_tenant_id))[1];
     END IF;
     PERFORM FROM queen.log_partitions p WHERE p.id = v_id AND p_in_transaction FOR NO KEY UPDATE;
+    -- updated_at is the time of the request, and head_stamp that of the partition's newest message.
     UPDATE queen.log_timers t SET updated_at = h.head_stamp
     FROM queen.partition_head h
     WHERE h.id = v_id AND t.tenant_id = p_tenant_id AND t.queue = p_queue AND t.timer_key = r_job.timer_key AND t.updated_at < h.head_stamp;
@@ -54,9 +56,10 @@ DECLARE
     r record;
     v_must_wait boolean;
     v_offset bigint;
-    v_removed tid[] := '{}';
+    v_removed tid[] := '{}'; -- the timers that do not fire now
 BEGIN
-    -- A loop, because each job has one of several fates.
+    -- A loop, because each job fires, waits or is replaced. It has the timers that one_run_per can replace (has_one_run), and those
+    -- whose key has a predecessor. follows_later means that a later request for the partition fires before it in this step.
     FOR r IN
         SELECT d.*, d.has_one_run AND d.latest_before > d.updated_at AS follows_later, (
             SELECT p.id FROM queen._named_queue(p_tenant_id, d.queue) q, queen._named_partition(q.id, d.partition) p
@@ -77,7 +80,8 @@ BEGIN
             CONTINUE;
         END IF;
         PERFORM FROM queen.log_partitions p WHERE p.id = r.partition_id FOR NO KEY UPDATE SKIP LOCKED;
-        v_must_wait := r.partition_id IS NOT NULL AND NOT FOUND OR EXISTS (
+        -- It waits while another transaction holds the partition, and may be adding a request, or while its predecessor is unfinished.
+        v_must_wait := (r.partition_id IS NOT NULL AND NOT FOUND) OR EXISTS (
             SELECT FROM queen.unique_keys k
             WHERE k.tenant_id = p_tenant_id AND k.queue = r.queue AND k.key = r.unique_key
               AND queen._holds_key(p_tenant_id, k.predecessor));

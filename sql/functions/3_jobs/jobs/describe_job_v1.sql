@@ -12,6 +12,7 @@ DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     r_job queen.job_row_v2 := queen._job_status(v_tenant, p_reference, p_group);
     r_queue queen.queues := (SELECT x FROM queen.queues x WHERE x.id = (SELECT n.id FROM queen._named_queue(v_tenant, r_job.queue) n));
+    -- The job's data is in one of r_timer, r_arrival, r_message and r_letter, and the others are NULL.
     r_place queen._job_place := CASE WHEN r_job.partition_id IS NULL AND r_job.state <> 'unknown'
         THEN queen._find_job(v_tenant, queen._parse_reference(p_reference)) END;
     r_timer queen.log_timers := CASE WHEN r_job.state = 'scheduled' THEN r_place.timer END;
@@ -20,6 +21,7 @@ DECLARE
     v_runs boolean := r_job.state IN ('running', 'canceling');
     r_cursor queen.log_consumers := CASE WHEN v_runs OR r_job.state = 'retrying'
         THEN queen._job_delivery(r_job.partition_id, r_job.consumer_group, r_job."offset") END;
+    -- only the key of its journal
     r_journal queen.job_journal := CASE WHEN r_job.state <> 'unknown' THEN queen._signal_place(v_tenant, r_job) END;
     r_message record;
 BEGIN
@@ -29,6 +31,7 @@ BEGIN
     FROM queen._segment_at(r_job.partition_id, r_job."offset") s WHERE s.frames > 0 AND s.end_offset >= r_job."offset";
     r_queue := queen._group_policy(r_queue, r_job.consumer_group);
     RETURN json_strip_nulls(json_build_object(
+        -- Django's tasks share a queue, and have their name in the payload.
         'task', coalesce(CASE WHEN r_queue.records_completions
             THEN queen._django_task(coalesce(r_message.payload, r_timer.payload, r_arrival.payload, r_letter.payload)) END,
             r_job.queue),
@@ -40,6 +43,7 @@ BEGIN
         'hasJournal', (
             SELECT true FROM queen.job_journal e
             WHERE e.partition_id = r_journal.partition_id AND e."offset" = r_journal."offset"
+              -- The timers that could not fire share the offset -1, and differ by number.
               AND (e."offset" <> -1 OR e.number = r_journal.number) AND e.kind NOT IN ('hook', 'rewind', 'mailbox_end') LIMIT 1),
         'acceptsValues', nullif(queen._mailbox_refusal(v_tenant, r_job, r_journal) IS NULL, false),
         'recentEmittedAfter', (SELECT greatest(head.position - 500, 0)::text FROM queen._emitted_head(r_journal.partition_id, r_journal."offset") head),
@@ -47,6 +51,7 @@ BEGIN
         'parent', coalesce(r_message.headers, r_timer.headers, r_arrival.headers, r_letter.headers)::json ->> 'regent-parent',
         -- An attempt that a crash or a stop has ended does not count toward the limit.
         'maxAttempts', greatest(r_job.attempts,
+            -- The first attempt, the retries, and the attempts so far that have neither failed nor are running.
             r_queue.retry_limit::bigint + 1 + greatest(r_job.attempts - r_cursor.batch_retry_count - v_runs::integer, 0))));
 END $$;
 COMMENT ON FUNCTION queen.describe_job_v1(text, text, uuid) IS

@@ -33,7 +33,7 @@ BEGIN
     -- Report the task's group, or else the one that is furthest from having completed the job. As in the pending counts,
     -- queue mode counts only if no named group reads the queue, or if it has the message.
     SELECT * INTO r_job FROM queen._jobs_at(r_place, r_ref, p_group) j
-    ORDER BY (j.consumer_group = v_task_group) IS NOT TRUE, j.state = 'unknown',
+    ORDER BY (j.consumer_group = v_task_group) IS NOT TRUE, j.state = 'unknown', -- false sorts first
         j.consumer_group = '__QUEUE_MODE__' AND j.state NOT IN ('running', 'canceling'),
         array_position('{canceling,running,retrying,pending,dead_letter,canceled,completed}', j.state), j.consumer_group COLLATE "C"
     LIMIT 1;
@@ -56,9 +56,11 @@ BEGIN
     r_job.expired := r_job.expired IS TRUE;
     r_job.output_pending := r_job.output_pending IS TRUE;
     r_job.transaction_id := r_ref.transaction_id;
+    -- A redriven message has the id dlq:<uuid>, but its job shows its first id.
     IF starts_with(r_ref.transaction_id, 'dlq:') AND r_job.partition_id IS NOT NULL THEN
         r_job.transaction_id := queen._job_id(r_ref.transaction_id, r_job.partition_id, r_job.consumer_group, r_job.state, r_job."offset");
     END IF;
+    -- A reference with only an id is completed with the offset or the time of the job that was found.
     r_job.reference := CASE WHEN num_nonnulls(r_ref."offset", r_ref.stored_from) > 0 THEN p_reference
         WHEN r_place."offset" >= 0
             THEN queen.reference_v1(r_ref.queue, queen._partition_name(r_place.partition_id), r_ref.transaction_id, r_place."offset")

@@ -28,8 +28,8 @@ CREATE OR REPLACE FUNCTION queen._decide_keys(p_tenant_id uuid, p_queue text, p_
 RETURNS TABLE (job queen._new_job, same integer, holder text)
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_follows text := CASE WHEN queen._is_debounced(p_jobs[1].timer_key) THEN 'running' ELSE 'ending' END; -- such a job is alone
-    v_outdated text[];
+    v_follows text := CASE WHEN queen._is_debounced(p_jobs[1].timer_key) THEN 'running' ELSE 'ending' END; -- see _key_rival
+    v_outdated text[]; -- the holders that lose their keys; see outdated_keys.sql
     r_key record;
 BEGIN
     IF queen._has_one_run_per(p_tenant_id, p_queue) THEN
@@ -38,6 +38,7 @@ BEGIN
         v_outdated := queen._outdated_holders(p_tenant_id, p_queue, p_jobs, p_or_running => true, p_or_waiting => p_in_transaction);
     END IF;
     FOR r_key IN
+        -- first is the earlier job of the call with the same key, if any. h is the stored job that keeps the key, if any.
         SELECT j.job, j.first, h.*
         FROM (
             SELECT x AS job, x.item, x.unique_key COLLATE "C" AS key,
@@ -54,7 +55,7 @@ BEGIN
         holder := NULL;
         IF r_key.first IS NULL AND r_key.reference IS NULL THEN
             NULL; -- its key is free, or it has none
-        ELSIF r_key.first IS NULL AND r_key.is_predecessor THEN
+        ELSIF r_key.first IS NULL AND r_key.is_predecessor THEN -- it takes the key, and starts after the holder
             job.predecessor := r_key.reference;
             job := CASE WHEN job.deliver_at IS NULL THEN queen._as_key_timer(job, 'follows') ELSE job END;
         ELSIF p_awaits THEN
@@ -63,6 +64,8 @@ BEGIN
             same := r_key.first;
         ELSE
             holder := r_key.reference;
+            -- The holder may start before this transaction commits, and so miss its changes. Above READ COMMITTED, one that seems to run
+            -- may have ended. A holder that this transaction has stored can do neither.
             IF p_in_transaction AND r_key.is_own IS NOT TRUE
                AND (r_key.state <> 'running' OR current_setting('transaction_isolation') <> 'read committed') THEN
                 PERFORM queen._store_repeat(p_tenant_id, p_queue, job, r_key.reference,
@@ -84,6 +87,7 @@ BEGIN
         r_job.headers := (coalesce(r_job.headers::jsonb, '{}') || '{"regent-deduplicate": "true"}')::text;
         r_job.timer_key := coalesce(r_job.timer_key,
             queen._timer_key_prefix(nullif(r_job.partition, 'Default')) || coalesce(r_job.id, gen_random_uuid()::text));
+        -- A timer key can have at most 1,024 bytes.
         r_job.timer_key := CASE WHEN octet_length(r_job.timer_key) > 1024 THEN gen_random_uuid()::text ELSE r_job.timer_key END;
     END IF;
     RETURN r_job;

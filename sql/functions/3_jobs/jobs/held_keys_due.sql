@@ -1,4 +1,6 @@
--- These functions decide the timers of held_keys.sql when they are due.
+-- These functions decide the timers of held_keys.sql when they are due. A timer with the key_role awaits is a *waiter*: it takes
+-- the unique key when that is free. One with a role repeats_* is a *duplicate* of the job in its column repeated_job: it is dropped
+-- if another job will do its work, and otherwise takes the key too.
 
 -- Returns when a timer that has waited for a job since p_since is examined again: after a tenth of that time, and at most a minute.
 CREATE OR REPLACE FUNCTION queen._next_look(p_since timestamptz, p_now timestamptz) RETURNS timestamptz
@@ -29,12 +31,13 @@ BEGIN
     INTO v_undecided, v_ready
     FROM (
         SELECT x AS timer, x.ctid AS id, x.message_id,
-            (x.repeated_job IS NOT NULL OR x.key_role = 'awaits' AND (x.expires_at <= p_now) IS NOT TRUE) IS TRUE AS is_undecided
+            (x.repeated_job IS NOT NULL OR (x.key_role = 'awaits' AND (x.expires_at <= p_now) IS NOT TRUE)) IS TRUE AS is_undecided
         FROM queen.log_timers x WHERE x.ctid = ANY (p_timers)) d;
     -- A loop, because each decision depends on the earlier ones for its key.
     FOREACH r_timer IN ARRAY coalesce(v_undecided, '{}') LOOP
         v_decision := queen._key_decision(r_timer);
         IF v_decision = 'take' THEN
+            -- The key may have been taken before it was locked, so the decision is made again.
             v_decision := CASE WHEN queen._try_lock_key(p_tenant_id, r_timer.queue, r_timer.unique_key)
                 THEN queen._key_decision(r_timer) ELSE 'wait' END;
         END IF;
@@ -43,7 +46,7 @@ BEGIN
         ELSIF v_decision = 'take' THEN
             v_id := queen._take_key(r_timer, p_now);
             v_ready := CASE WHEN v_id IS NULL THEN v_ready ELSE array_append(v_ready, v_id) END;
-        ELSE
+        ELSE -- wait or queue; _wake_first_waiter wakes a queued timer when its turn comes
             UPDATE queen.log_timers x
             SET fire_at = CASE WHEN v_decision = 'queue' THEN p_now + interval '1 minute' ELSE queen._next_look(greatest(r_timer.updated_at, (
                 SELECT k.taken_at FROM queen.unique_keys k
@@ -67,6 +70,7 @@ DECLARE
     r_repeated queen.job_row_v2;
 BEGIN
     SELECT * INTO r_first FROM queen._first_waiter(r_timer.tenant_id, r_timer.queue, r_timer.unique_key);
+    -- A waiter takes the key if it is the first, and nobody holds it.
     IF r_timer.key_role = 'awaits' AND r_first.timer_key <> r_timer.timer_key THEN
         RETURN 'queue';
     END IF;
@@ -75,12 +79,13 @@ BEGIN
     WHERE k.tenant_id = r_timer.tenant_id AND k.queue = r_timer.queue AND k.key = r_timer.unique_key;
     IF r_timer.key_role = 'awaits' THEN
         RETURN CASE WHEN v_holder IS NULL THEN 'take' ELSE 'wait' END;
-    ELSIF r_timer.key_role = 'repeats_child' THEN
+    ELSIF r_timer.key_role = 'repeats_child' THEN -- it is needed only if the child is canceled or gone
         r_repeated := queen._job_status(r_timer.tenant_id, r_timer.repeated_job, p_group => NULL);
         IF r_repeated.state NOT IN ('canceling', 'canceled', 'unknown') THEN
             RETURN CASE WHEN queen._is_holding(r_repeated.state) THEN 'wait' ELSE 'drop' END;
         END IF;
     END IF;
+    -- The rest concerns duplicates. One is dropped if a job with the key has yet to start, be it a due waiter or the holder.
     IF r_first.deliver_at <= clock_timestamp() THEN
         v_waiter := queen._encode_reference(r_first.queue, r_first.partition, r_first.transaction_id, p_offset => NULL,
             p_deliver_at => r_first.deliver_at);
@@ -98,6 +103,7 @@ BEGIN
     -- The caller has the reference of the repeated job, so a later cancellation of that job applies to this request too. And a
     -- request during a run is dropped at every isolation level.
     r_repeated := queen._job_status(r_timer.tenant_id, r_timer.repeated_job, p_group => NULL);
+    -- The first case is a cancellation after the request, and the second a request between the start and the end of the run.
     RETURN CASE WHEN r_timer.created_at <= coalesce((
             SELECT max(x.canceled_at) FROM queen.log_cancellations x
             WHERE x.partition_id = r_repeated.partition_id AND x."offset" = r_repeated."offset"
@@ -118,6 +124,7 @@ END $$;
 
 -- Reports whether an open transaction may have popped a job that seems to wait, and may be running it already. Such a transaction
 -- has changed the cursor, or is making a first delivery. The caller must have a transaction id.
+-- It finds the writer of the cursor's row by xmax.
 CREATE OR REPLACE FUNCTION queen._may_be_starting(p_tenant_id uuid, p_reference text) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
@@ -128,9 +135,12 @@ DECLARE
 BEGIN
     IF r_job.partition_id IS NULL OR r_job.run_at IS NOT NULL THEN
         RETURN false;
+    -- Without a cursor, the pop would be the group's first delivery, which holds an advisory lock.
     ELSIF v_age IS NULL THEN
         RETURN (SELECT queen._is_locked(queen._first_delivery_lock(o.queue_id)) FROM queen._owner(r_job.partition_id) o);
     END IF;
+    -- xmax has only 32 bits, so its full id is this transaction's minus its age. 3 is the first normal id, and a writer that is over 10
+    -- million transactions old counts as ended. A negative age means a transaction newer than this one, which is assumed to be open.
     RETURN CASE WHEN v_age BETWEEN 1 AND least(v_own - 3, 10000000) THEN pg_xact_status((v_own - v_age)::text::xid8) = 'in progress'
         ELSE v_age < 0 END;
 END $$;
@@ -151,6 +161,7 @@ BEGIN
         RETURN FOUND;
     END IF;
     BEGIN
+        -- An insert cannot skip a row that an open transaction is inserting, so its wait is limited instead.
         v_timeout := queen._limit_lock_wait('1ms');
         INSERT INTO queen.unique_keys (tenant_id, queue, key, check_at)
         VALUES (p_tenant_id, p_queue, p_key, clock_timestamp() + interval '5 minutes') ON CONFLICT DO NOTHING;
@@ -168,12 +179,14 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_id tid;
 BEGIN
+    -- A job that still holds the key becomes the predecessor.
     PERFORM queen._assign_keys(r_timer.tenant_id, r_timer.queue, ARRAY[r_timer.unique_key],
         ARRAY[queen._encode_reference(r_timer.queue, r_timer.partition, r_timer.transaction_id, p_offset => NULL,
             p_deliver_at => r_timer.deliver_at)],
         ARRAY[h.reference])
     FROM queen.unique_keys k, queen._key_holder(k, p_skips_job => false, p_skips_predecessor => false) h
     WHERE k.tenant_id = r_timer.tenant_id AND k.queue = r_timer.queue AND k.key = r_timer.unique_key;
+    -- The timer becomes an ordinary one. That of a duplicate was examined at once, and now gets its own time back.
     UPDATE queen.log_timers x
     SET key_role = NULL, unique_key = NULL, repeated_job = NULL,
         fire_at = CASE WHEN r_timer.key_role = 'awaits' THEN x.fire_at ELSE x.deliver_at END

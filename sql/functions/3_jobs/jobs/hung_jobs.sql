@@ -7,7 +7,7 @@ LANGUAGE plpgsql STABLE STRICT ROWS 1 AS $$
 DECLARE
     r_cursor queen.log_consumers;
 BEGIN
-    IF queen._is_open_lease(p_lease_id) THEN
+    IF queen._is_open_lease(p_lease_id) THEN -- the lease is on open messages, and not on the cursor, whose worker_id is a lease id
         r_cursor := (SELECT queen._as_cursor(m) FROM queen._leased_messages(p_lease_id, p_partition_id, p_group) m ORDER BY m."offset" LIMIT 1);
     ELSE
         r_cursor := (SELECT x FROM queen.log_consumers x
@@ -15,6 +15,7 @@ BEGIN
     END IF;
     IF r_cursor.lease_timed_out AND r_cursor.lease_expires_at > clock_timestamp() THEN
         RETURN QUERY
+        -- The job that runs is the first of the lease, or with one_run_per the last.
         SELECT p.name, o.at, queen._id_at(p.id, p.log_start, o.at), r_cursor.worker_name
         FROM queen.log_partitions p
         CROSS JOIN LATERAL queen._message_offsets(p.id, p_group,
@@ -42,6 +43,7 @@ BEGIN
     FROM (
         SELECT j.*, row_number() OVER (ORDER BY j.partition, j.at) AS n, count(*) OVER () AS total
         FROM (
+            -- The leases that hold the group's slots, or else those that count toward the partition's limit.
             SELECT s.lease_id COLLATE "C", s.partition_id FROM queen.group_slots s
             WHERE s.queue_id = r_queue.id AND s.consumer_group = p_group AND p_partition_id IS NULL
             UNION

@@ -22,6 +22,8 @@ BEGIN
     IF r_job.state IN ('pending', 'queued', 'running', 'retrying', 'canceling', 'unknown') THEN
         RETURN r_job;
     END IF;
+    -- The message has ended. One outcome can cover a run of messages. With one_run_per, its replaced_by is the message that ran for all of
+    -- them.
     SELECT * INTO r_outcome FROM queen._outcome_at(r_part.id, p_group, p_offset);
     IF r_job.state = 'canceled' THEN
         r_job.finished_at := (
@@ -34,6 +36,8 @@ BEGIN
     ELSIF r_outcome.state IS NOT NULL THEN
         r_job.replaced_by := nullif(r_outcome.replaced_by, p_offset);
         r_job.finished_at := coalesce(r_job.finished_at, r_outcome.finished_at);
+        -- The attempts and the error belong to the first message of the run, unless one message has run for all. Any other has had one
+        -- attempt if it is completed, and otherwise none.
         IF r_outcome.replaced_by IS NOT NULL OR p_offset = coalesce(r_outcome.first_offset, r_outcome."offset") THEN
             r_job.attempts := r_outcome.attempts;
             r_job.last_error := r_outcome.last_error;
@@ -44,7 +48,8 @@ BEGIN
         r_job.started_at := CASE WHEN r_job.attempts > 0 THEN r_outcome.started_at END;
     END IF;
     IF r_job.state = 'dead_letter' THEN
-        -- On a queue that keeps only some dead letters, it can be from before a seek.
+        -- Take the newest dead letter of the message or of its replacement. On a queue that keeps only some dead letters, it can be
+        -- from before a seek, and then the outcome has the later error.
         SELECT d.id, CASE WHEN d.failed_at < r_job.started_at AND p_offset >= r_part.log_start THEN r_job.last_error ELSE d.error END,
             coalesce(r_job.attempts, d.retry_count + 1), coalesce(r_job.finished_at, d.failed_at)
         INTO r_job.dead_letter_id, r_job.last_error, r_job.attempts, r_job.finished_at
@@ -70,6 +75,7 @@ DECLARE
     r_delivery queen.log_consumers := queen._cursor_at(r_cursor, p_offset); -- with the columns of the open message, if there is one
     v_shared boolean := r_delivery.lease_conflated AND r_job.state <> 'canceled'; -- the delivery of one message counts for all
 BEGIN
+    -- A canceled message that the cursor has passed has its attempts in its outcome.
     r_job.attempts := CASE WHEN r_job.state IN ('pending', 'queued') OR p_offset <= r_delivery.committed THEN 0
         WHEN v_shared THEN r_delivery.attempt_count ELSE queen._deliveries(r_delivery, p_offset) END;
     IF r_job.attempts > 0 THEN
@@ -77,9 +83,11 @@ BEGIN
         r_job.started_at := r_delivery.lease_acquired_at;
     END IF;
     r_job.last_error := CASE WHEN r_job.attempts > 0 AND r_delivery.lease_expires_at <= p_now THEN 'the lease expired'
-        WHEN p_offset = r_delivery.last_error_offset OR v_shared AND r_job.attempts > 0 THEN r_delivery.last_error END;
+        WHEN p_offset = r_delivery.last_error_offset OR (v_shared AND r_job.attempts > 0) THEN r_delivery.last_error END;
+    -- With one_run_per, the last message of the lease runs in place of the others.
     r_job.replaced_by := CASE WHEN v_shared AND r_job.state = 'running' THEN nullif(r_delivery.batch_end, p_offset) END;
     r_job.run_at := CASE WHEN r_job.state = 'retrying' AND r_delivery.retry_at > p_now THEN r_delivery.retry_at END;
+    -- A job is limited if it is due, but a limit or a hold on its partition keeps it back.
     r_job.limited := r_job.state IN ('pending', 'retrying') AND r_job.run_at IS NULL
         AND (queen._limited_until(r_part.queue_id, r_part.id, r_job.consumer_group, r_cursor.rate_tokens, r_cursor.rate_counted_at,
             r_cursor.counted_leases, r_cursor.may_be_held) > p_now) IS TRUE;
@@ -109,6 +117,7 @@ BEGIN
     IF r_queue.id IS NULL THEN
         RETURN;
     END IF;
+    -- v_groups is empty if p_group is given, for the offset -1, or if no group reads the queue. There is then one pass, for p_group.
     FOREACH v_group IN ARRAY coalesce(nullif(v_groups, '{}'), ARRAY[p_group]) LOOP
         r_job := queen._message_status(r_part, p_offset, v_group, p_now);
         IF p_offset < 0 THEN
@@ -124,6 +133,7 @@ BEGIN
             r_job.consumer_group := v_group;
             r_job.limited := false;
         END IF;
+        -- If the job has been redriven, report the new message instead.
         IF r_job.state IN ('discarded', 'redriven', 'unknown') THEN
             r_redrive := queen._last_redrive(p_partition_id, coalesce(r_job.replaced_by, p_offset), p_id, v_group);
             IF r_redrive.partition_id IS NOT NULL THEN
@@ -132,6 +142,7 @@ BEGIN
                 CONTINUE WHEN FOUND;
             END IF;
         END IF;
+        -- Otherwise add the names, the output and the progress.
         r_job.state := queen._job_word(r_job.state);
         r_job.queue := r_queue.name;
         r_job.partition := r_part.name;
@@ -142,6 +153,7 @@ BEGIN
             WHEN NOT EXISTS (SELECT FROM queen._outcome_at(p_partition_id, v_group, p_offset) o WHERE o."offset" < r_job.replaced_by)
             THEN r_job.replaced_by END;
         v_output := CASE WHEN v_source IS NOT NULL THEN queen._stored_output(r_queue.tenant_id, p_partition_id, v_source, v_group) END;
+        -- pending_until marks a placeholder: the handler has acknowledged the job itself, and its worker has yet to send the output.
         IF v_output ? 'pending_until' AND queen._is_reserved_output(v_output, r_job.state, r_job.started_at) THEN
             r_job.output_pending := (v_output ->> 'pending_until')::timestamptz > p_now;
             r_job.output_error := CASE WHEN NOT r_job.output_pending THEN 'the function has completed the job in its own transaction, '
@@ -152,6 +164,7 @@ BEGIN
         END IF;
         r_job.progress := CASE WHEN v_source IS NOT NULL THEN queen._as_json(queen._job_value(r_queue.tenant_id,
             queen._progress_key(p_partition_id, v_source, v_group)) ->> 'progress') END;
+        -- A completion without an outcome takes these from the stored output. 2147483647 is the largest integer.
         IF r_job.state = 'completed' AND r_job.attempts IS NULL AND jsonb_typeof(v_output -> 'attempts') = 'number' THEN
             r_job.attempts := least((v_output -> 'attempts')::numeric, 2147483647);
             r_job.worker := v_output ->> 'worker';
@@ -171,6 +184,7 @@ BEGIN
             WHERE y.origin_partition_id = p_partition_id AND y.origin_offset = p_offset AND p_offset >= 0
               AND queen._matches_group(y.consumer_group, p_group)
             UNION ALL
+            -- A timer that could not fire has no offset, so it is found by the hash of its id.
             SELECT y FROM queen.log_redrives y
             WHERE y.origin_partition_id = p_partition_id AND y.origin_hash = hashtextextended(p_id COLLATE "C", 0) AND p_offset < 0
               AND (y.origin_offset < 0) IS TRUE -- IS TRUE rules out the other index

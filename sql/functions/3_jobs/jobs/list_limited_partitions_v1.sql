@@ -1,6 +1,9 @@
 /*
  * Returns a page of the partitions in which a group's messages wait for partitionConcurrency or partitionRate.
  *
+ * A queue with very many partitions has *ranges* of partition ids; see 2_log/counting. partitionRate is a bucket of tokens in each cursor,
+ * of which a message needs one.
+ *
  * Isolation: any; one statement.
  * Bounds:    the partitions of a queue without ranges, else as _leased_cursors, and the partitions of the cursors
  *            with a lease or without a token; the open messages of those on the page.
@@ -35,6 +38,7 @@ BEGIN
         FROM (
             SELECT h.id, h.name, l.is_full, l.token_at, l.waiting, queen._count_open(h.id, v_group, c.next_due, v_now) AS open
             FROM (
+                -- The candidates are all partitions of a queue without ranges, and otherwise those with a lease or without a token.
                 SELECT x.* FROM queen.partition_head x WHERE x.queue_id = v_queue_id AND NOT v_has_ranges
                 UNION ALL
                 SELECT x.*
@@ -45,7 +49,7 @@ BEGIN
                     CROSS JOIN LATERAL (
                         SELECT z.partition_id FROM queen.log_consumers z
                         WHERE z.partition_id >= r.first_id AND z.partition_id < r.next_id AND z.consumer_group = v_group
-                          -- The second allows for the rounding in _limited_until, which decides.
+                          -- The extra second allows for the rounding in _limited_until, which decides.
                           AND z.rate_tokens < 1 AND queen._partition_tokens(r_controls, z, v_now - interval '1 s') < 1
                         OFFSET 0
                     ) y
@@ -58,6 +62,8 @@ BEGIN
             CROSS JOIN LATERAL (
                 SELECT * FROM queen.log_consumers x WHERE x.partition_id = h.id AND x.consumer_group = v_group OFFSET 0) c
             CROSS JOIN LATERAL (
+                -- is_full means that the partition is at partitionConcurrency, and token_at is when partitionRate allows the next message.
+                -- waiting counts the messages that have not been handed out; the open ones are added above.
                 SELECT queen._limited_until(h.queue_id, h.id, v_group, p_tokens => NULL, p_counted_at => NULL,
                     p_leases => c.counted_leases) > v_now AS is_full,
                        queen._limited_until(h.queue_id, h.id, v_group, c.rate_tokens, c.rate_counted_at, p_leases => NULL) AS token_at,
@@ -67,6 +73,7 @@ BEGIN
                 OFFSET 0
             ) l
             WHERE (h.name > v_after OR v_after IS NULL) AND (l.is_full OR l.token_at > v_now)
+              -- A new message waits, or an open one is due.
               AND (l.waiting > 0 OR queen._first_due(h.id, v_group, c.next_due) <= v_now)
             ORDER BY h.name LIMIT p_limit + 1
         ) s);

@@ -7,6 +7,7 @@ LANGUAGE sql STABLE AS $$
     SELECT CASE WHEN strpos(p_headers, '"regent-for-group"') > 0 THEN p_headers::json ->> 'regent-for-group' END
 $$;
 
+-- Returns the headers with which such a message is stored.
 CREATE OR REPLACE FUNCTION queen._loaded_headers(p_headers text, p_group text) RETURNS text
 LANGUAGE sql STABLE AS $$
     SELECT (p_headers::jsonb - 'regent-for-group' || jsonb_build_object('regent-only-group', p_group))::text
@@ -23,6 +24,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     PERFORM queen._restrict_to_group(r.partition_id, p_group, r.base_offset, r.base_offset + r.frames - 1);
     INSERT INTO queen.log_redrives (partition_id, "offset", origin_partition_id, origin_offset, origin_hash, consumer_group)
+    -- The nil UUID and the offset -1 stand for the missing origin.
     SELECT r.partition_id, o.at, '00000000-0000-0000-0000-000000000000', -1, hashtextextended(queen._id_at(r.partition_id, 0, o.at), 0), p_group
     FROM generate_series(r.base_offset, r.base_offset + r.frames - 1) o (at);
 END $$;
@@ -45,6 +47,7 @@ BEGIN
     IF r_row.code IS NOT NULL THEN
         PERFORM queen._raise(r_row.code, r_row.error);
     END IF;
+    -- The fields are item, status, message_id, transaction_id, offset and partition. item_ids and item_offsets are set for a duplicate.
     RETURN ROW(0, r_row.status, v_id, coalesce(p_id, v_id::text), coalesce(r_row.item_offsets[1], r_row.base_offset),
         coalesce(queen._partition_name(r_row.partition_id), p_partition))::queen.pushed_message;
 END $$;

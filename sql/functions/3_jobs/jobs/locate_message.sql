@@ -2,6 +2,16 @@
  * Returns where the message of a reference is or was, or NULLs. p_stored is the range of times in which it was stored. Of
  * a deleted message, a dead letter or a redrive may remain. The offset is -1 for a timer that could not fire.
  *
+ * It tries these ways, of which a reference with an offset needs only the first two:
+ *
+ * 1. the message at that offset, or without one the deduplication index
+ * 2. the dead letters and redrives
+ * 3. a scan of the 16 segments from the reference's time on
+ * 4. the same for 5,000 segments
+ * 5. a scan of the newest 5,000 segments
+ *
+ * A scan reads only the messages below txns_start, which have left the index, unless the index has led to another job with the id.
+ *
  * Bounds:    in each of _referenced_partitions, a few index lookups. If the reference has no offset, and the
  *            deduplication index has expired for messages that it may name, also the ids of up to 10,000 segments.
  */
@@ -21,6 +31,8 @@ BEGIN
     IF cardinality(v_parts) > 1 AND queen._reserved_number(r_ref.queue, v_id) IS NULL THEN
         v_parts := ARRAY(
             SELECT u.part FROM (SELECT unnest(v_parts) AS part, generate_series(1, cardinality(v_parts)) AS n) u
+            -- False sorts first. Without an offset, begin with the partition of the id's newest job without a key, which has one of the
+            -- scopes below; see 2_log/push/job_ids.sql. With an offset, try the id pool last.
             ORDER BY CASE WHEN r_ref."offset" IS NULL THEN (u.part).id IS DISTINCT FROM (
                     SELECT k.partition_id FROM queen.job_ids k
                     WHERE k.hash = queen._id_hash(p_queue_id, v_id)
@@ -39,8 +51,10 @@ BEGIN
                 at := queen._find_failed(r_part.id, v_id, r_ref."offset", p_stored);
             ELSIF (r_part.txns_start > r_part.log_start OR v_is_reused) AND (v_way = 5 OR v_from IS NOT NULL) THEN
                 at := queen._scan_for_id(r_part, v_id, CASE WHEN v_way < 5 THEN v_from END, p_stored,
-                    CASE WHEN v_is_reused THEN 9223372036854775807 ELSE r_part.txns_start END, CASE WHEN v_way = 3 THEN 16 ELSE 5000 END);
+                    CASE WHEN v_is_reused THEN 9223372036854775807 ELSE r_part.txns_start END, -- p_below; the largest bigint is no limit
+                    CASE WHEN v_way = 3 THEN 16 ELSE 5000 END); -- p_segments
             END IF;
+            -- A message from another time is another job with the same id.
             IF v_way = 1 AND at IS NOT NULL AND r_ref.stored_from IS NOT NULL
                AND NOT (SELECT s.created_at <@ p_stored FROM queen._segment_at(r_part.id, at) s) THEN
                 v_is_reused := true;
@@ -87,6 +101,8 @@ BEGIN
             UNION ALL
             SELECT r.origin_offset FROM queen.log_redrives r
             WHERE r.origin_partition_id = p_partition_id AND r.origin_hash = v_hash AND (r.redriven_at < lower(p_stored)) IS NOT TRUE
+              -- A redrive after p_stored may be that of a later job with the id. It counts only for a timer that could not fire, or for a
+              -- time before the upgrade from release 5.
               AND (r.origin_offset < 0 OR r.redriven_at <@ p_stored OR lower(p_stored) < queen._upgraded_at())
         ) f
         WHERE (f.at <> p_offset) IS NOT TRUE);
@@ -107,6 +123,7 @@ DECLARE
     v_last bigint := (SELECT least(h.head_offset, p_below - 1) FROM queen.partition_head h WHERE h.id = r_part.id);
     v_first bigint := r_part.log_start;
 BEGIN
+    -- Give up if all messages are too new or too old. Otherwise narrow the offsets to the range of times.
     IF r_part.oldest_live_at >= upper(p_stored)
        OR (SELECT s.created_at < coalesce(p_from, lower(p_stored)) FROM queen._segment_at(r_part.id, v_last) s) THEN
         RETURN NULL;

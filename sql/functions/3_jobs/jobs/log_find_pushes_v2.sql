@@ -1,5 +1,6 @@
 /*
- * Calls log_find_push_v1 for each group of a push. It takes names, because the push itself may have created the
+ * Finds out what a push has stored, for a server that has lost the response. Each group has a random nonce, by which
+ * log_find_push_v1 finds its segments. This function takes names, because the push itself may have created the
  * partition.
  *
  * The server reports these messages with references that have p_reference_time instead of an offset, so their places are
@@ -46,11 +47,12 @@ BEGIN
     -- The option spreadPartitions may have changed since the push, so every partition that it can name is searched.
     FOR r_found IN
         SELECT request.ord, request.queue, request.partition, found_push AS pushed, candidate.number,
-               CASE WHEN segment.offsets IS NULL THEN segment.keys END AS keys,
+               CASE WHEN segment.offsets IS NULL THEN segment.keys END AS keys, -- offsets is set in a compacted segment
                CASE WHEN segment.offsets IS NULL THEN segment.transaction_ids ELSE queen._ids_as_pushed(segment) END AS ids
         FROM unnest(p_queues, p_partitions, queen._partition_ids(p_queues, p_partitions, v_tenant), p_nonces)
             WITH ORDINALITY request (queue, partition, id, nonce, ord)
         CROSS JOIN LATERAL (
+            -- The candidates are the named partition and, for Default, each spread one. The nonce in a spread one is raised by its number.
             SELECT request.id, NULL::integer AS number WHERE request.id IS NOT NULL
             UNION ALL
             SELECT x.id, x.number
@@ -65,8 +67,11 @@ BEGIN
         ORDER BY request.ord, candidate.number, found_push.base_offset
     LOOP
         r_pushed := r_found.pushed;
-        RETURN NEXT ROW(r_found.ord - 1, r_pushed.id_base, r_pushed.frames, r_found.ids, r_found.keys,
-            r_found.number IS NOT NULL)::queen.found_push_row_v2;
+        RETURN NEXT ROW(r_found.ord - 1, -- grp
+            r_pushed.id_base, r_pushed.frames, r_found.ids, r_found.keys,
+            r_found.number IS NOT NULL -- spread
+        )::queen.found_push_row_v2;
+        -- Record the place of each message under the id that the server has reported, and remove those ids from v_reported.
         CONTINUE WHEN p_reference_time IS NULL;
         INSERT INTO queen.log_timer_outcomes (job_hash, deliver_at, state, partition_id, "offset")
         SELECT queen._job_hash(v_tenant, r_found.queue, r_found.partition, coalesce(u.id, queen._frame_id(r_pushed.id_base, u.k)::text)),
@@ -75,12 +80,14 @@ BEGIN
         ON CONFLICT DO NOTHING;
         v_reported := v_reported[r_pushed.frames + 1 :];
     END LOOP;
+    -- Here FOUND tells whether the loop has found any segment.
     IF NOT FOUND THEN
         RETURN;
     ELSIF p_reference_time IS NULL THEN
         PERFORM queen._note_inexact_references();
         RETURN;
     END IF;
+    -- The remaining ids are those of duplicates. Their originals were stored within the deduplication window before the push.
     FOREACH v_id IN ARRAY coalesce(v_reported, '{}') LOOP
         EXIT WHEN clock_timestamp() > v_deadline;
         INSERT INTO queen.log_timer_outcomes (job_hash, deliver_at, state, partition_id, "offset")
@@ -103,7 +110,7 @@ CREATE OR REPLACE FUNCTION queen._ids_as_pushed(
 ) RETURNS text[]
 LANGUAGE sql STABLE AS $$
     SELECT array_agg(CASE
-        WHEN p.pos IS NOT NULL THEN r_seg.transaction_ids[p.pos]
+        WHEN p.pos IS NOT NULL THEN r_seg.transaction_ids[p.pos] -- compaction has kept the message
         WHEN t.hashes[k + 1] = hashtextextended(queen._frame_id(r_seg.id_base, k)::text COLLATE "C",
             queen._id_seed(r_seg.partition_id)) THEN NULL
         ELSE E'\x01' END ORDER BY k)

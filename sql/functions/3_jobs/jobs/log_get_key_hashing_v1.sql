@@ -2,6 +2,9 @@
  * Returns what a server needs to choose between the plain unique keys of an encrypted queue and their keyed hashes, which
  * begin with regent-hmac. held has those of p_keys that a job holds.
  *
+ * secrets has the tenant's encrypted secrets for hashing, and declared the keys of the task's own schedules. plainRemain means that an
+ * unfinished job may still have another plain key.
+ *
  * Bounds:    the task's own schedules, and as _holds_key for p_keys and up to 40 other keys.
  * Raises:    QN400 unless p_keys is a list; QN403 for another tenant.
  */
@@ -25,6 +28,8 @@ BEGIN
         'secrets', (SELECT s.value FROM queen.system_state s WHERE s.key = 'unique_key_secrets/' || v_tenant),
         'declared', v_declared,
         'plainRemain', (
+            -- The plain keys sort before or after those with the prefix, because ';' follows ':'. If the sample is full, others may be
+            -- held.
             SELECT count(*) >= c_sample OR bool_or(queen._holds_key(v_tenant, p.reference)) IS TRUE
             FROM (
                 (SELECT k.reference FROM queen.unique_keys k

@@ -22,12 +22,13 @@ BEGIN
     SELECT u.id, c.at, c.deferred
     FROM unnest(p_partition_ids, p_first_offsets, p_last_offsets) u (id, first_offset, last_offset)
     CROSS JOIN LATERAL (
-        -- With one run for each key, a job has no deferred row, but an ancestor's hook waits for its lease all the same.
+        -- With one_run_per, whose group is tasks, a cancellation is never stored as deferred. But if the job is a descendant of one
+        -- with the hook on_cancel, that hook waits for its lease all the same.
         SELECT x."offset" AS at, CASE WHEN p_group = 'tasks' AND bool_and(x.mode = 'final')
             THEN queen._is_under_hook(u.id, x."offset") ELSE bool_or(x.mode = 'deferred') END AS deferred
         FROM queen.log_cancellations x
         WHERE x.partition_id = u.id AND x."offset" BETWEEN u.first_offset AND u.last_offset
-          AND x.consumer_group IN ('', coalesce(p_group, '__QUEUE_MODE__'))
+          AND x.consumer_group IN ('', coalesce(p_group, '__QUEUE_MODE__')) -- '' means all groups
           AND (SELECT q.tenant_id FROM queen.queues q WHERE q.id = x.queue_id) = v_tenant
         GROUP BY x."offset"
     ) c

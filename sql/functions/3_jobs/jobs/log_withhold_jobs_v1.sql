@@ -52,12 +52,14 @@ BEGIN
         IF r.previous >= 0 THEN
             PERFORM queen._shorten_lease(r_cursor, r.queue_id, r.lease_id, r.previous);
         ELSE
-            -- Unlike an explicit delay, a default one returns the job's token.
+            -- Acknowledge the one message ('{1}') by its offset, without an id ('{""}'), as not started. Unlike an explicit delay,
+            -- a default one returns the token that the job has taken from a rate limit.
             PERFORM queen.log_ack_v2(ARRAY[r.partition_id], ARRAY[p_group], ARRAY[r.lease_id], '{1}', '{""}', '{unstarted}',
                 p_tenant_id => v_tenant, p_offsets => ARRAY[r.at],
                 p_default_retry_after_ms => ARRAY[queen._note_withheld(r.partition_id, p_group, r.at, r.lease_id)]);
         END IF;
     END LOOP;
+    -- Note the time for _encryption_findings, at most every 10 seconds.
     UPDATE queen.queue_definitions d SET withheld_at = now()
     WHERE d.ctid = ANY (ARRAY(
         SELECT x.ctid FROM queen.queue_definitions x

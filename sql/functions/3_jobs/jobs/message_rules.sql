@@ -13,9 +13,10 @@ CREATE OR REPLACE FUNCTION queen._message_options(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_headers jsonb := p_headers;
-    v_unmet text[] := '{}';
+    v_unmet text[] := '{}'; -- the rules that the message cannot meet
     v_options jsonb;
 BEGIN
+    -- Only the jobs without a key in an unordered queue can have a priority.
     IF r_queue.ordered OR p_rules ? 'needsPartition' THEN
         p_rules := p_rules - 'priority';
     END IF;
@@ -29,6 +30,7 @@ BEGIN
     ELSIF p_rules ? 'needsUniqueKey' AND v_headers -> 'regent-unique-key' IS NULL THEN
         v_unmet := v_unmet || '{needsUniqueKey}'::text[];
     END IF;
+    -- An accepted message loses what it cannot meet, and any other is refused. Removing the header '' changes nothing.
     IF p_accepted_at IS NOT NULL THEN
         p_rules := p_rules - v_unmet;
         v_headers := v_headers - CASE WHEN r_queue.ordered THEN 'regent-priority' ELSE '' END;
@@ -96,6 +98,7 @@ BEGIN
         END IF;
         v_options[i] := queen._message_options(r_queue, CASE WHEN p_own_options[i] THEN '{}' ELSE p_rules END, p_partitions[i],
             p_headers[i], r_queue.encryption_enabled, p_accepted_at);
+        -- Convert the payload of a Python task. With accepted, an ambiguous one is not refused.
         IF p_rules ? 'parameters' AND p_own_options[i] IS NOT TRUE THEN
             r_call := queen._apply_parameters(CASE WHEN p_accepted_at IS NULL THEN p_rules ELSE p_rules || '{"accepted": true}' END,
                 p_payloads[i], v_options[i]);
@@ -155,6 +158,8 @@ END $$;
  * its id is not used twice. If it repeats another job, the status is duplicate and the ids are those of that job.
  * p_in_transaction means that an application is calling, and p_sealed that a server has encrypted the payload.
  *
+ * p_sequence orders the timers that have the same time.
+ *
  * Locks:     the timer row, and on a task first the job's unique key and id.
  * Raises:    QN400 for an invalid or ambiguous timer, or one that cannot meet the task's rules; QN409 for an encryption mismatch;
  *            QN413.
@@ -170,12 +175,14 @@ DECLARE
     r_timer queen.log_timers;
     r_row queen.push_row;
 BEGIN
+    -- The timer is stored as it is if the queue has no task, or if it has no id and no rule changes it.
     SELECT m.rules INTO v_rules FROM queen._message_rules(r_new.tenant_id, ARRAY[r_new.queue]) m;
     IF NOT FOUND THEN
         RETURN queen._store_timer(r_new, p_sequence);
     ELSIF r_new.transaction_id IS NULL AND NOT queen._needs_rules(v_rules, r_new.partition, r_new.headers, r_new.payload) THEN
         RETURN queen._store_timer(r_new, p_sequence);
     END IF;
+    -- Otherwise store it as a delayed job.
     PERFORM queen._check_timer(r_new);
     v_options := jsonb_build_object('deliverAt', r_new.deliver_at)
         || queen._message_options(queen._queue_of_task(r_new.tenant_id, r_new.queue), v_rules, r_new.partition, r_new.headers,
@@ -189,15 +196,20 @@ BEGIN
     r_job.timer_key := r_new.timer_key;
     SELECT * INTO r_stored FROM queen._store_jobs(r_new.tenant_id, r_new.queue, ARRAY[r_job], p_in_transaction, p_sealed,
         r_new.producer_sub, p_finds_canceling => false, p_awaits_keys => false);
+    -- The result leads to a stored message, to another timer, or to this timer.
     r_timer := (queen._find_job(r_new.tenant_id, queen._parse_reference(r_stored.reference))).timer;
     IF r_timer.timer_key IS NULL THEN
-        -- The reference of this timer must lead to the message that it repeats.
+        -- The reference of this timer must lead to the message that it repeats. _record_places takes the result of a push, so
+        -- this builds that of one group with one duplicate.
         SELECT 0, 'duplicate', '{0}', m.partition_id, ARRAY[m.at], ARRAY[m.message_id]
         INTO r_row.grp, r_row.status, r_row.items, r_row.partition_id, r_row.item_offsets, r_row.item_ids
         FROM queen._message_of_job(r_new.tenant_id, r_stored.reference) m;
         PERFORM queen._record_places(ARRAY[r_row], '{1}',
-            ARRAY[ROW(1, queen._job_hash(r_new.tenant_id, r_new.queue, r_new.partition, r_stored.transaction_id),
-            date_trunc('milliseconds', r_new.deliver_at), NULL)::queen._timed_job], 'fired');
+            ARRAY[ROW(1, -- item
+                queen._job_hash(r_new.tenant_id, r_new.queue, r_new.partition, r_stored.transaction_id),
+                date_trunc('milliseconds', r_new.deliver_at),
+                NULL -- scheduled_at
+            )::queen._timed_job], 'fired');
         RETURN ROW('duplicate', r_new.queue, r_new.timer_key, r_stored.transaction_id, r_row.item_ids[1],
             r_new.deliver_at)::queen.timer_result_row;
     ELSIF r_timer.timer_key <> r_new.timer_key THEN

@@ -11,8 +11,9 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     c_names CONSTANT text[] :=
         '{transactionId,partition,priority,headers,delayMs,deliverAt,unique,uniqueKey,expiresMs,expiresAt,debounceKey}';
-    c_types CONSTANT text[] := '{string,string,string,object,number,string,boolean,string,number,string,string}';
+    c_types CONSTANT text[] := '{string,string,string,object,number,string,boolean,string,number,string,string}'; -- in the order of c_names
 BEGIN
+    -- _check_members raises the error, and is called only for a value that is no object or has an unknown member.
     IF (CASE WHEN jsonb_typeof(p_options) = 'object' THEN p_options - c_names <> '{}' ELSE true END) THEN
         PERFORM queen._check_members(p_options, 'options', '', c_names, '{}');
     END IF;
@@ -24,6 +25,7 @@ BEGIN
 END $$;
 
 -- Returns the time that the options give in p_at, or in p_ms as milliseconds after p_from. NULL means neither.
+-- p_ms and p_at are the names of two options that exclude each other, such as delayMs and deliverAt.
 CREATE OR REPLACE FUNCTION queen._job_time(p_options jsonb, p_ms text, p_at text, p_from timestamptz) RETURNS timestamptz
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -60,7 +62,7 @@ DECLARE
     v_priority text;
     v_debounce_key text;
     v_headers jsonb := '{}';
-    v_problem text;
+    v_problem text; -- the first error, whose first word is the name of its option
 BEGIN
     r_job.payload := p_payload;
     r_job.partition := 'Default';
@@ -86,7 +88,7 @@ BEGIN
                 THEN 'partition must have 1 to 255 characters and no control character'
             WHEN v_debounce_key IS NOT NULL AND r_job.deliver_at IS NULL THEN 'debounceKey needs delayMs or deliverAt' END;
         IF r_job.deliver_at IS NOT NULL AND coalesce(v_debounce_key, r_job.id) IS NOT NULL THEN
-            -- As with pushes, different keys separate equal ids.
+            -- The timer key includes the partition, because jobs with the same id and different partition keys are different jobs.
             r_job.timer_key := queen._timer_key_prefix(p_options ->> 'partition')
                 || coalesce(queen._debounce_prefix() || v_debounce_key, r_job.id);
             v_problem := coalesce(v_problem, CASE
@@ -99,6 +101,7 @@ BEGIN
         END IF;
     END IF;
     IF p_options ?| '{headers,priority}' THEN
+        -- The two headers that are removed come only from the options for expiry and uniqueness, below.
         v_headers := coalesce(nullif(p_options -> 'headers', 'null'), '{}') - '{regent-expires-at,regent-unique-key}'::text[];
         v_priority := coalesce(p_options ->> 'priority',
             CASE WHEN jsonb_typeof(v_headers -> 'regent-priority') = 'string' THEN v_headers ->> 'regent-priority' END);
@@ -122,19 +125,21 @@ BEGIN
     IF v_problem IS NOT NULL THEN
         PERFORM queen._raise('QN400', v_problem, split_part(v_problem, ' ', 1));
     END IF;
+    -- The header regent-deduplicate makes a timer's message subject to deduplication by its id when it fires.
     r_job.headers := queen._headers_text(
         CASE WHEN r_job.deliver_at IS NULL THEN v_headers ELSE v_headers || '{"regent-deduplicate": "true"}' END);
     RETURN r_job;
 END $$;
 
 -- Returns the jobs for the arguments of enqueue_many_v2. Raises QN400, which names the position of a job, or QN413.
+-- p_options is one object for all jobs, or an array with one for each. p_rules are those of the task, or NULL if none apply.
 CREATE OR REPLACE FUNCTION queen._parse_jobs(p_payloads text[], p_options jsonb, p_rules jsonb, p_max_jobs integer)
 RETURNS queen._new_job[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_now timestamptz := clock_timestamp();
     v_options_per_job boolean := jsonb_typeof(p_options) = 'array';
-    v_item integer := 0;
+    v_item integer := 0; -- the number of jobs parsed, and thus the position of the next one from 0
     v_excess_digits bigint := 0;
     v_payload text;
     v_options jsonb;
@@ -165,6 +170,8 @@ BEGIN
                 SELECT c.payload, c.options INTO v_payload, v_ruled_options FROM queen._apply_parameters(p_rules, v_payload, v_ruled_options) c;
             END IF;
             r_job := queen._parse_job(v_payload, v_ruled_options, v_now);
+            -- This unique key is a hash of the payload as jsonb prints it, which expands 1e1000 to 1,001 digits. To bound that work, the
+            -- payloads of one call may together grow by 16 MiB (16777216) beyond what _excess_digits allows each.
             IF r_job.unique_key IS NOT NULL AND v_options ->> 'uniqueKey' IS NULL AND cardinality(p_payloads) > 1 THEN
                 v_excess_digits := v_excess_digits + queen._excess_digits(v_payload);
                 IF v_excess_digits > 16777216 THEN
@@ -177,8 +184,9 @@ BEGIN
         END LOOP;
     EXCEPTION WHEN SQLSTATE 'QN400' THEN
         GET STACKED DIAGNOSTICS v_field = PG_EXCEPTION_DETAIL;
+        -- The message must begin with its field, so "a payload holds ..." becomes "jobs[0].payload holds ...".
         PERFORM queen._raise_for_element('jobs', v_item, regexp_replace(sqlerrm, '^a ', ''), v_field);
-    WHEN data_exception THEN
+    WHEN data_exception THEN -- from the conversion to jsonb for a unique key, as with a number that is out of range
         PERFORM queen._raise_for_element('jobs', v_item, 'payload cannot be compared with others: ' || sqlerrm, 'payload');
     END;
     RETURN v_jobs;
@@ -188,6 +196,7 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._schedule_headers(p_payload text, p_options jsonb) RETURNS jsonb
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
+    -- Each job of a schedule expires relative to its own time, so the absolute expiry is replaced by the duration.
     RETURN coalesce((queen._parse_job(p_payload, p_options, now())).headers::jsonb, '{}') - 'regent-expires-at'
         || jsonb_strip_nulls(jsonb_build_object('regent-expires-ms', ceil((p_options ->> 'expiresMs')::numeric)::text));
 END $$;

@@ -3,15 +3,18 @@
 CREATE OR REPLACE FUNCTION queen._payload_key(p_payload text) RETURNS text
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    IF octet_length(p_payload) > 2000000 THEN
+    IF octet_length(p_payload) > 2000000 THEN -- a smaller one cannot have a million values
         PERFORM queen._check_comparable(p_payload);
     END IF;
     -- jsonb sorts the members and has one form for each string, but cannot hold U+0000 and keeps the zeros that end a fraction.
     IF strpos(p_payload, E'\\u000') > 0 THEN
+        -- Write U+0000 as two U+0001, and U+0001 as U+0001 U+0002, so that different strings stay different. Escaped backslashes are
+        -- rewritten first, so that they cannot begin a match.
         p_payload := replace(replace(replace(p_payload, E'\\\\', E'\\u005c'), E'\\u0001', E'\\u0001\\u0002'), E'\\u0000', E'\\u0001\\u0001');
     END IF;
     p_payload := (queen._print_payloads(ARRAY[p_payload::jsonb]))[1]::text;
     IF p_payload COLLATE "C" ~ E'\\.[0-9]*0\\M' THEN
+        -- Keep the strings as they are, and elsewhere shorten 1.50 to 1.5 and 1.0 to 1.
         p_payload := regexp_replace(p_payload COLLATE "C", E'("(?:[^"\\\\]|\\\\.)*")|(\\.[0-9]*[1-9])0+\\M|\\.0+\\M', E'\\1\\2', 'g');
     END IF;
     RETURN encode(sha256(convert_to(p_payload, 'UTF8')), 'hex');
@@ -21,7 +24,7 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._check_comparable(p_payload text) RETURNS void
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    -- Without the escaped quotes, every second part lies outside the strings.
+    -- Without the escaped quotes, every second part lies outside the strings. The commas in those parts count the values.
     IF 1000000 <= (
         SELECT sum(octet_length(p.part) - octet_length(replace(p.part, ',', '')))
         FROM string_to_table(replace(replace(p_payload COLLATE "C", E'\\\\', ''), E'\\"', ''), '"') WITH ORDINALITY p (part, n)

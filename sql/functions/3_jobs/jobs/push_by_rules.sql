@@ -1,5 +1,6 @@
 -- These functions apply the rules of tasks to a call with groups of messages, whose arguments are those of _push. The
--- caller passes the result of _ruled_groups to _push_by_rules.
+-- caller passes the result of _ruled_groups to _push_by_rules. A group is a run of items for one queue and partition. r_push has
+-- arrays with an element for each group, such as queues and counts, and the other arrays have one for each item.
 
 /*
  * Returns an element for each group, or NULL if no message needs the rules of a task. The element has the group's jobs, or is
@@ -32,6 +33,7 @@ DECLARE
 BEGIN
     FOR r_task IN SELECT * FROM queen._message_rules(r_push.tenant_id, r_push.queues) LOOP
         CONTINUE WHEN r_task.rules = '{}';
+        -- The arguments are checked once, when the first task with rules is found.
         IF v_ends IS NULL THEN
             PERFORM queen._check_push(r_push, p_payloads, p_ids, p_keys, p_headers => p_headers);
             v_partitions := r_push.partitions;
@@ -40,6 +42,7 @@ BEGIN
         FOREACH v_grp IN ARRAY array_positions(r_push.queues, r_task.queue) LOOP
             v_to := v_ends[v_grp];
             v_from := v_to - r_push.counts[v_grp] + 1;
+            -- If one item needs the rules, all items of its group become jobs.
             v_is_ruled := false;
             FOR i IN v_from..v_to LOOP
                 v_is_ruled := p_own_options[i] IS NOT TRUE
@@ -57,7 +60,7 @@ BEGIN
                     array_fill(v_partitions[v_grp], ARRAY[r_push.counts[v_grp]]), p_ids[v_from:v_to], p_keys[v_from:v_to],
                     p_headers[v_from:v_to], p_own_options[v_from:v_to], p_accepted_at[v_grp]);
             EXCEPTION WHEN SQLSTATE 'QN400' OR SQLSTATE 'QN413' OR data_exception THEN
-                CONTINUE WHEN p_accepted_at IS NOT NULL;
+                CONTINUE WHEN p_accepted_at IS NOT NULL; -- it is too late to refuse the group, so it is pushed as it is
                 RAISE;
             END;
             v_groups := coalesce(v_groups, array_fill(NULL::queen._ruled_group, ARRAY[cardinality(r_push.queues)]));
@@ -102,6 +105,7 @@ DECLARE
     r_row queen.push_row;
     r_job record;
 BEGIN
+    -- _store_jobs cannot skip locks, so the function calls itself with a very short wait.
     IF p_skip_locked THEN
         BEGIN
             v_timeout := queen._limit_lock_wait('1ms');
@@ -117,6 +121,7 @@ BEGIN
             RETURN ARRAY[r_row];
         END;
     END IF;
+    -- Convert the results of the jobs to those of a push. r_row collects consecutive messages of one segment.
     FOR r_job IN
         SELECT j.*, m.* FROM queen._store_jobs(p_tenant_id, r_group.queue, v_jobs,
             p_in_transaction => false, p_sealed => r_group.sealed, p_producer_sub => NULL, p_finds_canceling => false,
@@ -133,6 +138,7 @@ BEGIN
         ELSIF r_row.status IS NOT NULL THEN
             v_rows := array_append(v_rows, r_row);
         END IF;
+        -- Begin a new row. The offset -1 stands for a job that is still a timer.
         r_row := queen._unstored_row(p_grp, 'duplicate');
         r_row.items := ARRAY[r_job.item];
         r_row.partition_id := r_job.partition_id;
@@ -146,7 +152,8 @@ BEGIN
             r_row.id_base := r_job.message_id;
             r_row.base_offset := coalesce(r_job.at, -1);
         END IF;
-        IF r_job.at IS NULL OR r_job.duplicate AND r_job.transaction_id IS DISTINCT FROM v_jobs[r_job.item + 1].id THEN
+        -- The server cannot build the reference of a timer, nor that of a job with another id, which is repeated by its unique key.
+        IF r_job.at IS NULL OR (r_job.duplicate AND r_job.transaction_id IS DISTINCT FROM v_jobs[r_job.item + 1].id) THEN
             r_row.reference := r_job.reference;
         END IF;
     END LOOP;
@@ -198,17 +205,18 @@ BEGIN
         IF v_only_group IS NOT NULL THEN
             p_headers[v_from] := queen._loaded_headers(p_headers[v_from], v_only_group);
         END IF;
-        IF r_group.queue IS NULL THEN
+        IF r_group.queue IS NULL THEN -- the group needs no rules, and gets a push of its own
             FOREACH r_row IN ARRAY queen._push(
                 queen._new_push_request(r_push.tenant_id, ARRAY[v_queues[v_grp]], ARRAY[v_partitions[v_grp]], r_push.counts[v_grp:v_grp],
                     r_push.nonces[v_grp:v_grp], r_push.sealed[v_grp:v_grp], r_push.skip_locked),
                 p_payloads[v_from:v_to], p_ids[v_from:v_to], p_keys[v_from:v_to], p_trace_ids[v_from:v_to], p_producer_subs[v_from:v_to],
                 p_headers[v_from:v_to])
             LOOP
-                r_row.grp := v_grp - 1;
+                r_row.grp := v_grp - 1; -- its position in the whole call, from 0
                 v_rows := array_append(v_rows, r_row);
             END LOOP;
         ELSE
+            -- Add what the server has sent beside the messages, and store them as jobs.
             v_jobs := '{}';
             FOREACH r_job IN ARRAY r_group.jobs LOOP
                 r_job.trace_id := p_trace_ids[v_from + r_job.item - 1];

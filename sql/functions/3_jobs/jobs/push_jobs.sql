@@ -45,15 +45,16 @@ BEGIN
             CASE WHEN r_items.nonces[1] IS NOT NULL THEN r_items.nonces END, array_fill(p_sealed, ARRAY[cardinality(r_items.counts)])),
         r_items.payloads, queen._unless_all_null(r_items.ids), queen._unless_all_null(r_items.keys),
         queen._unless_all_null(r_items.trace_ids), queen._unless_all_null(r_items.subs), queen._unless_all_null(r_items.headers));
+    -- A row has a code if the queue's encryption does not match. The detail names the first group of the server's request.
     PERFORM queen._raise(u.code, u.error, 'p_sealed[0]') FROM unnest(v_rows) u WHERE u.code IS NOT NULL;
     PERFORM queen._record_expiries(v_rows, r_items.counts, r_items.expiries) WHERE array_remove(r_items.expiries, NULL) <> '{}';
     RETURN QUERY
     SELECT r_items.items[m.item], queen._encode_reference(p_queue, queen._partition_name(m.partition_id), m.id, m.at, p_deliver_at => NULL),
-        m.status = 'duplicate', m.id
+        m.status = 'duplicate' AS duplicate, m.id
     FROM (SELECT x.*, coalesce(v_ids[x.item], x.generated_id) AS id FROM queen._pushed_items(v_rows, r_items.counts) x OFFSET 0) m;
 END $$;
 
--- Stores the only job of a call with _append_one, and returns NULL where that does.
+-- Stores the only job of a call with _append_one, and returns NULL if that short path declines.
 CREATE OR REPLACE FUNCTION queen._push_job(p_tenant_id uuid, p_queue text, r_job queen._new_job, p_producer_sub text, p_skip_locked boolean)
 RETURNS queen.enqueued_job
 LANGUAGE plpgsql VOLATILE AS $$
@@ -67,11 +68,13 @@ BEGIN
     IF r_appended.at IS NULL THEN
         RETURN NULL;
     ELSIF r_job.expires_at IS NOT NULL THEN
+        -- _record_expiries takes the result of a push, so this builds that of one group with one message.
         SELECT 'queued', r_appended.partition_id, r_appended.at, 0, 1
         INTO r_row.status, r_row.partition_id, r_row.base_offset, r_row.first_item, r_row.frames;
         PERFORM queen._record_expiries(ARRAY[r_row], '{1}', ARRAY[r_job.expires_at]);
     END IF;
     RETURN ROW(r_job.item,
         queen._encode_reference(p_queue, r_appended.partition, r_appended.transaction_id, r_appended.at, p_deliver_at => NULL),
-        false, r_appended.transaction_id)::queen.enqueued_job;
+        false, -- duplicate
+        r_appended.transaction_id)::queen.enqueued_job;
 END $$;

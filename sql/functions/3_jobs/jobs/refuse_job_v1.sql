@@ -22,7 +22,7 @@ DECLARE
     v_group text := coalesce(p_group, '__QUEUE_MODE__');
     v_error text := queen._clip_error('waiting for a worker that understands the job: '
         || queen._storable_error(p_partition_id, p_error), 1000);
-    v_since timestamptz;
+    v_since timestamptz; -- the first refusal, or NULL without the lease
     v_waited double precision;
 BEGIN
     IF coalesce(p_error, '') = '' THEN
@@ -30,8 +30,8 @@ BEGIN
     ELSIF (p_rollout_seconds >= 0) IS NOT TRUE THEN
         PERFORM queen._raise('QN400', 'rolloutSeconds must be 0 or more', 'rolloutSeconds');
     ELSIF (SELECT o.tenant_id = v_tenant FROM queen._owner(p_partition_id) o) IS NOT TRUE THEN
-        NULL;
-    ELSIF queen._is_open_lease(p_lease_id) THEN
+        NULL; -- a partition of another tenant is reported like an invalid lease
+    ELSIF queen._is_open_lease(p_lease_id) THEN -- the lease is on open messages of an unordered queue
         v_since := queen._refuse_open(p_partition_id, v_group, p_offset, p_lease_id, v_error);
     ELSE
         v_since := queen._refuse_in_order(queen._lock_cursor(p_partition_id, v_group), p_offset, p_lease_id, v_error, p_rollout_seconds);
@@ -41,6 +41,7 @@ BEGIN
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);
     v_waited := date_part('epoch', clock_timestamp() - v_since);
+    -- A quarter of the time waited so far, less a random part of up to a quarter, in milliseconds.
     RETURN CASE WHEN v_waited >= p_rollout_seconds THEN 0
         ELSE ceil(1000 * least(greatest(v_waited / 4, 0.5), 5) * (1 - random() / 4))::integer END;
 END $$;

@@ -15,9 +15,10 @@ DECLARE
     v_released text[];
 BEGIN
     FOR v_timer_key IN SELECT j.timer_key COLLATE "C" FROM unnest(p_jobs) j WHERE num_nonnulls(j.timer_key, j.unique_key) = 2 ORDER BY 1 LOOP
-        EXIT WHEN NOT queen._count_lock(32);
+        EXIT WHEN NOT queen._count_lock(32); -- a transaction takes no more of them once it has 32 such locks
         PERFORM pg_advisory_xact_lock(queen._timer_lock(p_tenant_id, p_queue, v_timer_key));
     END LOOP;
+    -- Find the timers that are replaced, their unique keys, and the jobs that have those keys.
     SELECT array_agg(j.timer_key ORDER BY j.timer_key COLLATE "C") AS timer_keys, array_agg(t.key) AS keys, array_agg((
         SELECT k.reference FROM queen.unique_keys k WHERE k.tenant_id = p_tenant_id AND k.queue = p_queue AND k.key = t.key)) AS holders
     INTO r_old
@@ -36,6 +37,7 @@ BEGIN
         WHERE t.tenant_id = p_tenant_id AND t.queue = p_queue AND t.timer_key = v_timer_key FOR UPDATE;
         CONTINUE WHEN NOT FOUND; -- it has fired, and its job keeps the key
         v_released := array_append(v_released, v_timer_key);
+        -- Free the key, if the scheduled job still has it.
         UPDATE queen.unique_keys k SET reference = NULL
         WHERE k.tenant_id = p_tenant_id AND k.queue = p_queue AND k.key = r_timer.key
           AND CASE WHEN k.reference IS NOT NULL THEN (queen._parse_reference(k.reference)).transaction_id = r_timer.transaction_id END;

@@ -9,6 +9,8 @@ LANGUAGE sql STABLE AS $$
     UNION ALL
     SELECT * FROM queen.job_ids k
     WHERE p_partition <> 'Default' AND k.hash = queen._id_hash(p_queue_id, p_id)
+      -- A job with a key repeats those of its partition, and those without a key, which have the scope 0, or in release 8 also 3000 or
+      -- 6000.
       AND k.scope = ANY (ARRAY[0, 3000, 6000, (SELECT queen._id_seed(p.id) FROM queen._named_partition(p_queue_id, p_partition) p)])
 $$;
 
@@ -23,7 +25,7 @@ BEGIN
         RETURN NULL;
     END IF;
     RETURN (
-        SELECT min(j.state)
+        SELECT min(j.state) -- canceled sorts before canceling
         FROM queen._message_jobs(k.partition_id, k."offset", p_id => NULL,
             p_group => coalesce(queen._task_group(k.queue_id), '__QUEUE_MODE__'), p_now => clock_timestamp()) j
         WHERE j.state IN ('canceling', 'canceled'));
@@ -60,7 +62,7 @@ DECLARE
 BEGIN
     -- A loop, because few jobs repeat an id.
     FOR r IN
-        SELECT j.item, j.deliver_at IS NOT NULL AS has_time, k.id
+        SELECT j.item, j.deliver_at IS NOT NULL AS has_time, k.id -- k.id is a whole row of job_ids
         FROM queen._named_queue(p_tenant_id, p_queue) q
         CROSS JOIN LATERAL (
             SELECT x.item, x.id, x.partition, x.deliver_at FROM unnest(p_jobs) x
@@ -70,12 +72,14 @@ BEGIN
     LOOP
         v_state := queen._canceled_state(r.id);
         CONTINUE WHEN v_state IS NULL;
+        -- A row is released while its released_at equals its stored_at, so storing the next job ends the release.
         IF (r.id).released_at IS DISTINCT FROM (r.id).stored_at THEN
             CONTINUE WHEN NOT r.has_time AND NOT queen._is_other_payload(r.id, p_jobs[r.item].payload);
             -- A transaction that has been waited for may have stored another job.
             UPDATE queen.job_ids k SET released_at = k.stored_at
             WHERE k.hash = (r.id).hash AND k.scope = (r.id).scope AND k.stored_at = (r.id).stored_at;
         END IF;
+        -- A job with a time is a timer anyway, which _await_released_ids holds back.
         IF v_state = 'canceling' AND NOT r.has_time THEN
             v_waiting := array_append(array_remove(v_waiting, r.item), r.item);
         END IF;
@@ -105,7 +109,8 @@ BEGIN
     RETURN (SELECT array_agg(u.id) FROM unnest(p_timers) u (id) WHERE u.id <> ALL (v_waiting));
 END $$;
 
--- Does the same as _is_own_id for a timer. The function is inlined.
+-- Reports whether a timer is deduplicated by an id that an application has chosen, as _is_own_id does for a job.
+-- The function is inlined.
 CREATE OR REPLACE FUNCTION queen._has_own_id(t queen.log_timers) RETURNS boolean
 LANGUAGE sql STABLE AS $$
     SELECT CASE WHEN NOT queen._deduplicates(t.headers) THEN false

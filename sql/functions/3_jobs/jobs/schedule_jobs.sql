@@ -35,6 +35,7 @@ BEGIN
     r_timer.producer_sub := p_producer_sub;
     -- With an id of its own, the timer records where it has fired.
     r_timer.transaction_id := coalesce(r_job.id, queen._new_job_id(p_queue));
+    -- The default is partition/id, escaped as in _timer_key_prefix, or the id alone for a job without a key.
     r_timer.timer_key := coalesce(r_job.timer_key,
         concat(replace(replace(nullif(r_job.partition, 'Default'), '%', '%25'), '/', '%2F') || '/', r_timer.transaction_id));
     r_timer.partition := r_job.partition;
@@ -52,6 +53,7 @@ BEGIN
     v_reference := queen._encode_reference(p_queue, r_timer.partition, r_stored.transaction_id, p_offset => NULL,
         p_deliver_at => r_stored.deliver_at);
     IF r_job.id IS NOT NULL THEN
+        -- Remember the request for a debounced job, so that a client can repeat it.
         v_request := queen._debounce_request_key(p_queue, r_timer.timer_key, r_job.id);
         IF v_request IS NOT NULL THEN
             -- Only the holder of the timer writes this row, so it can be locked out of order.
@@ -59,5 +61,6 @@ BEGIN
                 clock_timestamp() + interval '10 minutes', p_expect => NULL, p_now => clock_timestamp());
         END IF;
     END IF;
+    -- A job that has replaced a timer is reported as a duplicate.
     RETURN ROW(r_job.item, v_reference, r_stored.status = 'rescheduled', r_stored.transaction_id)::queen.enqueued_job;
 END $$;

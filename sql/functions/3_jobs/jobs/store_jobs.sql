@@ -13,7 +13,7 @@ CREATE OR REPLACE FUNCTION queen._store_jobs(
     p_jobs queen._new_job[],
     p_in_transaction boolean,  -- an application may keep the transaction open, whereas a server commits at once
     p_sealed boolean,          -- a server has encrypted the payloads
-    p_producer_sub text,
+    p_producer_sub text,       -- the sender that a server has authenticated, or NULL
     p_finds_canceling boolean, -- without it, the column canceling may be wrongly false, which saves a status for each duplicate id
     p_awaits_keys boolean      -- a job whose unique key is held is no duplicate, but starts when the key is free; see held_keys.sql
 ) RETURNS SETOF queen.enqueued_job_v2
@@ -23,10 +23,10 @@ DECLARE
     r_traits queen._job_traits := queen._prepare_jobs(p_tenant_id, p_queue, p_jobs, p_in_transaction, p_sealed);
     v_results queen.enqueued_job[] := array_fill(NULL::queen.enqueued_job, ARRAY[r_traits.jobs]);
     v_same integer[] := array_fill(NULL::integer, ARRAY[r_traits.jobs]); -- the earlier job of the call that each repeats
-    v_repeats_key boolean[] := array_fill(false, ARRAY[r_traits.jobs]); -- its holder is not canceling
+    v_repeats_key boolean[] := array_fill(false, ARRAY[r_traits.jobs]); -- duplicates by unique key, whose holder is not canceling
     v_moved integer[]; -- the jobs that have replaced a timer with another key
-    v_replaced text[]; -- timer keys
-    v_rest queen._new_job[];
+    v_replaced text[]; -- the keys of the timers that the jobs replace
+    v_rest queen._new_job[]; -- the jobs that are no duplicates by unique key
     v_item integer;
     r_job queen._new_job;
     r_result queen.enqueued_job;
@@ -72,9 +72,10 @@ BEGIN
             IF r_decision.same IS NOT NULL THEN
                 v_same[r_job.item] := r_decision.same;
             ELSIF r_decision.holder IS NOT NULL THEN
-                v_results[r_job.item] := ROW(r_job.item, r_decision.holder, true,
+                v_results[r_job.item] := ROW(r_job.item, r_decision.holder, true, -- item, reference, duplicate
                     queen._referenced_id(p_tenant_id, r_decision.holder))::queen.enqueued_job;
                 v_repeats_key[r_job.item] := true;
+                -- If the holder is a child job, its parent could cancel it; see journal/shared_children.sql.
                 PERFORM queen._request_sharing(p_tenant_id, p_queue, r_job, r_decision.holder, p_sealed, p_producer_sub);
             ELSE
                 v_rest := array_append(v_rest, r_job);
@@ -114,7 +115,7 @@ BEGIN
         r_result := v_results[coalesce(v_same[i], i)];
         r_result.duplicate := r_result.duplicate OR v_same[i] IS NOT NULL;
         v_results[i] := r_result;
-        RETURN NEXT ROW(i - 1, r_result.reference, r_result.duplicate, r_result.transaction_id,
+        RETURN NEXT ROW(i - 1, r_result.reference, r_result.duplicate, r_result.transaction_id, -- canceling follows
             CASE WHEN r_result.duplicate AND p_finds_canceling AND NOT v_repeats_key[coalesce(v_same[i], i)]
                 THEN queen._is_canceled_job(p_tenant_id, r_result.reference) ELSE false END)::queen.enqueued_job_v2;
     END LOOP;

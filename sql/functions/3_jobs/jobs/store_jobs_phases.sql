@@ -22,13 +22,14 @@ DECLARE
     v_has_timer_keys boolean := false;
     v_has_partitions boolean := false; -- among the jobs without an id
 BEGIN
-    PERFORM queen._check_timer_key(p_queue, '-');
+    PERFORM queen._check_timer_key(p_queue, '-'); -- checks only the queue's name; '-' is a valid timer key
     SELECT q.encryption_enabled, q.records_completions, q.ordered INTO v_encrypted, v_is_task, v_ordered FROM queen.queues q
     WHERE q.tenant_id = p_tenant_id AND q.name = p_queue COLLATE "C" AND q.deleted_at IS NULL;
     IF NOT FOUND THEN
         v_encrypted := queen._is_encrypted(p_tenant_id, p_queue);
     END IF;
     IF p_sealed <> v_encrypted THEN
+        -- An application gets the first error, and a server the second, whose detail names the group of its request.
         PERFORM queen._raise('QN409', 'the queue is encrypted: enqueue its jobs over HTTP') WHERE p_in_transaction;
         PERFORM queen._raise('QN409', 'the encryption of the payload does not match the queue', 'p_sealed[0]');
     END IF;
@@ -42,7 +43,7 @@ BEGIN
             v_has_unique_keys := v_has_unique_keys OR r_job.unique_key IS NOT NULL;
             v_has_timer_keys := v_has_timer_keys OR r_job.timer_key IS NOT NULL;
         END IF;
-        v_has_partitions := v_has_partitions OR r_job.id IS NULL AND r_job.partition <> 'Default';
+        v_has_partitions := v_has_partitions OR (r_job.id IS NULL AND r_job.partition <> 'Default');
         v_delayed := v_delayed + num_nonnulls(r_job.deliver_at);
     END LOOP;
     RETURN ROW(cardinality(p_jobs), v_delayed, v_has_ids, v_has_own_ids, v_has_unique_keys, v_has_timer_keys,
@@ -86,6 +87,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_result queen.enqueued_job;
 BEGIN
+    -- First the timers.
     IF r_traits.delayed > 0 OR r_traits.has_key_roles THEN
         FOR r_result IN SELECT * FROM queen._schedule_jobs(p_tenant_id, p_queue, p_jobs, p_sealed, p_producer_sub) LOOP
             p_results[r_result.item] := r_result;
@@ -95,6 +97,7 @@ BEGIN
             WHERE queen._is_debounced(j.timer_key) OR j.key_role = 'follows' ORDER BY j.partition COLLATE "C";
         END IF;
     END IF;
+    -- Then the messages.
     IF r_traits.delayed < r_traits.jobs THEN
         IF r_traits.may_defer THEN
             FOR r_result IN SELECT * FROM queen._push_or_defer_jobs(p_tenant_id, p_queue, p_jobs) LOOP
@@ -107,7 +110,8 @@ BEGIN
         END IF;
     END IF;
     IF r_traits.has_unique_keys THEN
-        -- A timer that has replaced another is a duplicate, but has been stored.
+        -- Last, each stored job gets its key, unless it awaits it. A timer that has replaced another is reported as a duplicate, but
+        -- has been stored.
         PERFORM queen._assign_keys(p_tenant_id, p_queue, array_agg(j.unique_key),
             array_agg((p_results[j.item]).reference), array_agg(j.predecessor))
         FROM unnest(p_jobs) j

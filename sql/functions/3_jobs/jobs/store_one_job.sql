@@ -24,6 +24,7 @@ BEGIN
             RETURN NULL;
         END IF;
     END IF;
+    -- Only a job without a key in an unordered queue can have a priority.
     IF v_priority IS NOT NULL THEN
         IF p_ordered OR v_key IS NOT NULL OR v_priority NOT IN ('high', 'normal', 'low') THEN
             RETURN NULL;
@@ -31,6 +32,7 @@ BEGIN
         v_given := coalesce(v_given, '{}') || jsonb_build_object('regent-priority', v_priority);
     END IF;
     v_headers := queen._headers_text(v_given);
+    -- Try to store an arrival. p_priority_base is 0 for normal priority.
     IF p_ordered OR v_id IS NOT NULL THEN
         NULL; -- it must hold its partition or its id until the commit
     ELSIF v_key <> 'Default' THEN
@@ -41,6 +43,7 @@ BEGIN
         r_job := queen._add_arrival(p_queue_id, p_queue, p_payload, p_key => NULL,
             p_priority_base => CASE WHEN v_priority IS NULL THEN 0 ELSE queen._priority_base(v_headers) END, p_headers => v_headers);
     END IF;
+    -- Without an arrival, append the job to its partition.
     RETURN CASE WHEN r_job.reference IS NOT NULL THEN r_job
         ELSE queen._append_one_job(p_tenant_id, p_queue, coalesce(v_key, 'Default'), p_payload, p_options ->> 'transactionId', v_headers) END;
 END $$;
@@ -55,7 +58,7 @@ DECLARE
     r_row queen.push_row;
     v_reference text;
 BEGIN
-    IF r_appended.at IS NULL THEN
+    IF r_appended.at IS NULL THEN -- _append_one has declined, so use the general push
         IF NOT queen._is_bad_name(p_key) THEN -- the name of an existing partition needs no check
             r_row := (queen._push_one_group(queen._new_push_request(p_tenant_id, ARRAY[p_queue], ARRAY[p_key], '{1}'),
                 ARRAY[p_payload], queen._array_of(p_id), p_headers => queen._array_of(p_headers)))[1];
@@ -76,6 +79,7 @@ BEGIN
             RETURN NULL; -- _store_jobs may release its id
         END IF;
     END IF;
+    -- The fields are item, reference, duplicate, transaction_id and canceling.
     RETURN ROW(0, v_reference, (r_row.status = 'duplicate') IS TRUE, r_appended.transaction_id, false)::queen.enqueued_job_v2;
 END $$;
 
@@ -94,5 +98,6 @@ BEGIN
         (queen._parse_jobs(ARRAY[p_payload], p_options, p_rules => NULL, p_max_jobs => 1))[1],
         p_sealed => false, p_producer_sub => NULL, p_sequence => nextval('queen.log_timers_id_seq'));
     v_timeout := set_config('lock_timeout', v_timeout, true);
+    -- The item is 0, and canceling is false.
     RETURN ROW(0, r_job.reference, r_job.duplicate, r_job.transaction_id, false)::queen.enqueued_job_v2;
 END $$;

@@ -1,19 +1,22 @@
 -- Returns the jobs that delayed, unique or replacing jobs repeat by their id. A push finds those of the other jobs. A delayed job
 -- repeats a finished one only if that will still be within the deduplication window when the job is due. A job that is a timer
 -- only because of its unique key has no time to be moved, so it is repeated too.
+-- Each result has the job's item, the reference of the job that it repeats, duplicate (always true) and the id.
 CREATE OR REPLACE FUNCTION queen._stored_jobs(p_tenant_id uuid, p_queue text, p_jobs queen._new_job[]) RETURNS SETOF queen.enqueued_job
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    v_request text := queen._debounce_request_key(p_queue, p_jobs[1].timer_key, p_jobs[1].id); -- such a job is alone
+    v_request text := queen._debounce_request_key(p_queue, p_jobs[1].timer_key, p_jobs[1].id); -- a debounced job is alone in its call
     v_reference text := CASE WHEN v_request IS NOT NULL THEN queen._job_value(p_tenant_id, v_request) #>> '{}' END;
     r_job queen._new_job;
     v_own queen._new_job[];
 BEGIN
+    -- A client has repeated the request for a debounced job; see debounce_request_key.sql.
     IF v_reference IS NOT NULL THEN
         RETURN NEXT ROW(1, v_reference, true, (queen._parse_reference(v_reference)).transaction_id)::queen.enqueued_job;
         RETURN;
     END IF;
-    -- A job can have several results, of which the last counts. The first is needed for ids that job_ids lacks.
+    -- A job can have several results, of which the last counts. The first is needed for ids that job_ids lacks, and comes from the
+    -- deduplication index of the partition to which the job would go.
     RETURN QUERY
     SELECT job.item, queen.reference_v1(p_queue, target.name, job.id, earlier.at), true, job.id
     FROM queen._named_queue(p_tenant_id, p_queue) queue
@@ -27,13 +30,14 @@ BEGIN
         FROM queen._named_partition(queue.id, target.name) p OFFSET 0) earlier
     WHERE earlier.at IS NOT NULL AND greatest(job.deliver_at, clock_timestamp())
         <= (SELECT s.created_at FROM queen._segment_at(earlier.id, earlier.at) s) + make_interval(secs => queue.dedup_window_seconds)
+      -- If the id has ever been released, the index no longer counts; see released_ids.sql. CASE saves the lookup for other jobs.
       AND CASE WHEN earlier.at IS NOT NULL THEN (
         SELECT true FROM queen._id_rows(queue.id, job.partition, job.id) k WHERE k.released_at IS NOT NULL LIMIT 1) IS NULL END;
     -- Most of these jobs have a generated id, and then the last statement is not started.
     FOREACH r_job IN ARRAY p_jobs LOOP
         CONTINUE WHEN r_job.id IS NULL OR num_nonnulls(r_job.deliver_at, r_job.unique_key, r_job.timer_key) = 0;
         CONTINUE WHEN NOT queen._is_own_id(p_queue, r_job);
-        r_job.payload := NULL;
+        r_job.payload := NULL; -- it is not needed below
         v_own := array_append(v_own, r_job);
     END LOOP;
     IF v_own IS NULL THEN
@@ -42,13 +46,16 @@ BEGIN
     RETURN QUERY
     SELECT j.item, f.reference, true, j.id
     FROM unnest(v_own) j CROSS JOIN LATERAL (
+        -- A job with the id that is a timer only because of its unique key.
         SELECT queen._encode_reference(p_queue, t.partition, j.id, p_offset => NULL, p_deliver_at => t.deliver_at)
         FROM queen._scheduled_with_id(p_tenant_id, p_queue, j.partition, j.id) t WHERE t.key_role IS NOT NULL
         UNION ALL
+        -- A stored job with the id, from job_ids.
         SELECT queen.reference_v1(p_queue, queen._partition_name(k.partition_id), j.id, k.at)
         FROM queen._named_queue(p_tenant_id, p_queue) q
         CROSS JOIN LATERAL (
             SELECT queen._id_hash(q.id, j.id) AS hash,
+                -- The scope is 0 for a job without a key, and otherwise that of its partition. -1 stands for one that does not exist yet.
                 CASE WHEN j.partition = 'Default' THEN 0
                     ELSE coalesce((SELECT queen._id_seed(p.id) FROM queen._named_partition(q.id, j.partition) p), -1) END AS scope,
                 queen._window_start(q.dedup_window_seconds) + greatest(j.deliver_at - clock_timestamp(), '0') AS since
@@ -62,6 +69,7 @@ END $$;
 -- Reports whether a job has an id that an application has chosen; see 2_log/push/job_ids.sql. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._is_own_id(p_queue text, r_job queen._new_job) RETURNS boolean
 LANGUAGE sql STABLE AS $$
+    -- A generated id ends with three digits that depend on its queue. One with other digits is an own id, unless the job has a key.
     SELECT CASE WHEN queen._looks_generated(r_job.id)
         THEN r_job.partition = 'Default' AND right(r_job.id, 3) <> queen._queue_digits(p_queue)
         ELSE r_job.id IS NOT NULL END
@@ -115,7 +123,7 @@ CREATE OR REPLACE FUNCTION queen._claim_delayed_ids(p_tenant_id uuid, p_queue te
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     INSERT INTO queen.job_ids AS k (hash, scope, queue_id, checked_at)
-    SELECT DISTINCT queen._id_hash(q.id, j.id), 0, q.id, now() FROM queen.queues q, unnest(p_jobs) j
+    SELECT DISTINCT queen._id_hash(q.id, j.id), 0 AS scope, q.id, now() FROM queen.queues q, unnest(p_jobs) j
     WHERE q.tenant_id = p_tenant_id AND q.name = p_queue AND q.deleted_at IS NULL AND q.kind = 'task'
       AND j.deliver_at IS NOT NULL AND queen._is_own_id(p_queue, j) AND (j.partition = 'Default'
         OR (SELECT true FROM queen.job_ids x WHERE x.hash = queen._id_hash(q.id, j.id) AND x.scope = 0) IS NULL)

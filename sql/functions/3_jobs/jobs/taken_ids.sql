@@ -15,6 +15,7 @@ END $$;
 -- Returns what precedes the id in the key of a delayed job's timer. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._timer_key_prefix(p_partition text) RETURNS text
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    -- The partition a/b gives a%2Fb/, and NULL gives ''.
     SELECT coalesce(replace(replace(p_partition, '%', '%25'), '/', '%2F') || '/', '')
 $$;
 
@@ -29,17 +30,19 @@ RETURNS TABLE (timer_key text, partition text, deliver_at timestamptz, key_role 
 LANGUAGE sql STABLE AS $$
     SELECT t.timer_key, t.partition, t.deliver_at, t.key_role
     FROM (
+        -- The timer keys of a job with this partition, without one, and with Default given explicitly.
         SELECT x.* FROM unnest(ARRAY[queen._timer_key_prefix(p_partition) || p_id, p_id, 'Default/' || p_id]) k (key)
         CROSS JOIN LATERAL (
             SELECT * FROM queen.log_timers y WHERE y.tenant_id = p_tenant_id AND y.queue = p_queue AND y.timer_key = k.key OFFSET 0) x
         UNION ALL
+        -- A job without a key repeats one with any key.
         SELECT * FROM queen.log_timers y
         WHERE p_partition = 'Default' AND hashtextextended(y.transaction_id, 0) = hashtextextended(p_id COLLATE "C", 0)
         OFFSET 0 -- keeps the other conditions from selecting the primary key
     ) t
     WHERE t.tenant_id = p_tenant_id AND t.queue = p_queue AND t.transaction_id = p_id
       AND (p_partition = 'Default' OR t.partition IN (p_partition, 'Default'))
-      AND queen._deduplicates(t.headers) AND strpos(t.timer_key, '%debounce/') = 0
+      AND queen._deduplicates(t.headers) AND strpos(t.timer_key, '%debounce/') = 0 -- it is a delayed job, and not debounced
     LIMIT 1
 $$;
 
@@ -65,6 +68,7 @@ BEGIN
         SELECT t.ctid AS id, queen._unique_key(t.headers) AS key INTO r_timer FROM queen.log_timers t
         WHERE t.tenant_id = r.tenant_id AND t.queue = r.queue AND t.timer_key = r.timer_key FOR UPDATE SKIP LOCKED;
         CONTINUE WHEN NOT FOUND;
+        -- Free the unique key of the scheduled job, if that job still has it.
         UPDATE queen.unique_keys k SET reference = NULL
         WHERE k.ctid = (
             SELECT x.ctid FROM queen.unique_keys x

@@ -1,6 +1,9 @@
 -- A row in unique_keys names the job that last took a key, and that job holds the key for as long as its status says that
 -- it is unfinished. No ending of a job therefore has to know about keys. The message carries its key in the header
--- regent-unique-key, where a redrive finds it. The row's predecessor holds the key in the same way; see held_keys.sql.
+-- regent-unique-key, where a redrive finds it. The row's predecessor is a job that was still running when the
+-- row's job took the key, and it holds the key in the same way; see held_keys.sql.
+--
+-- To *reserve* a key is to insert or lock its row. The caller then stores its job, and writes the reference with _assign_keys.
 
 CREATE OR REPLACE FUNCTION queen._is_bad_key(p_key text) RETURNS boolean
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
@@ -27,6 +30,8 @@ DECLARE
 BEGIN
     -- For the stored message of a task, its state in one group decides, unless the job goes on as another message.
     IF r_ref."offset" IS NOT NULL THEN
+        -- This is cheaper than the full status below. It finds no row unless the task's group is subscribed and the offset still has the
+        -- job's id.
         SELECT s.state INTO r_job.state
         FROM queen.queue_definitions d
         CROSS JOIN LATERAL (SELECT * FROM queen._named_partition(d.queue_id, r_ref.partition) OFFSET 0) p
@@ -62,8 +67,8 @@ SET enable_sort = on AS $$
 DECLARE
     r queen.job_row_v2 := queen._job_status(p_tenant_id, p_reference, p_group => NULL);
 BEGIN
-    RETURN r.state IN ('running', 'canceling') OR r.state = 'pending' AND EXISTS (
-        SELECT FROM queen._states(r.partition_id, r.consumer_group, r."offset", r."offset", clock_timestamp()) s WHERE s.state = 'queued');
+    RETURN r.state IN ('running', 'canceling') OR (r.state = 'pending' AND EXISTS (
+        SELECT FROM queen._states(r.partition_id, r.consumer_group, r."offset", r."offset", clock_timestamp()) s WHERE s.state = 'queued'));
 END $$;
 
 -- Reports whether a job is canceled or has expired, so that it will not do the work of a duplicate. The function is inlined.
@@ -112,6 +117,8 @@ END $$;
  * Returns the job that keeps a new one from starting with the key of a row, or NULLs. It is the key's holder, or else a due job
  * that waits for the key. is_predecessor means that the new job takes the key and starts after that one: with p_follows
  * 'ending' if it _is_ending, and with 'running' also whenever a worker has it.
+ *
+ * With a NULL p_follows, the new job never starts after a predecessor. The two flags are those of _key_holder.
  */
 CREATE OR REPLACE FUNCTION queen._key_rival(
     k queen.unique_keys, p_skips_job boolean, p_skips_predecessor boolean, p_follows text,
@@ -146,16 +153,17 @@ RETURNS TABLE (key text, reference text, state text, is_predecessor boolean, is_
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_free text[];
-    v_seen text[]; -- the references in the rows of the free keys
+    v_seen text[]; -- the references in the rows of the free keys; '' matches none, and stands for no job or a predecessor
     v_reference text;
 BEGIN
     -- One statement reads the keys and the states of their jobs, so that both are from the same snapshot.
     FOR key, v_reference, reference, state, is_predecessor, is_own IN
         SELECT u.key, k.* FROM (SELECT DISTINCT unnest(p_keys) COLLATE "C") u (key) LEFT JOIN LATERAL (
-            SELECT x.reference, h.*, h.reference = x.reference AND x.taken_by = pg_current_xact_id_if_assigned()
+            SELECT x.reference, h.*, h.reference = x.reference AND x.taken_by = pg_current_xact_id_if_assigned() AS is_own
             FROM queen.unique_keys x CROSS JOIN LATERAL queen._key_rival(x,
-                (p_ended IS NOT NULL AND x.reference IN (SELECT unnest(p_ended))) IS TRUE,
-                (x.predecessor IS NOT NULL AND x.predecessor = ANY (p_ended)) IS TRUE, p_follows) h
+                (p_ended IS NOT NULL AND x.reference IN (SELECT unnest(p_ended))) IS TRUE, -- p_skips_job
+                (x.predecessor IS NOT NULL AND x.predecessor = ANY (p_ended)) IS TRUE, -- p_skips_predecessor
+                p_follows) h
             WHERE x.tenant_id = p_tenant_id AND x.queue = p_queue AND x.key = u.key OFFSET 0) k ON true
     LOOP
         IF reference IS NOT NULL AND NOT is_predecessor THEN
@@ -168,8 +176,8 @@ BEGIN
     IF v_free IS NULL THEN
         RETURN;
     END IF;
-    -- This finds the predecessors again, and the jobs that have taken a key since the first statement. Only a later one can see
-    -- their state.
+    -- Lock the free keys. This finds the predecessors again, and the jobs that have taken a key since the first statement. Only a
+    -- later statement can see their state, so the loop's body reads it. check_at is when _forget_unique_keys examines the row.
     is_own := false;
     FOR key IN
         WITH locked AS (
@@ -180,7 +188,8 @@ BEGIN
             RETURNING k.key, k.reference, k.predecessor
         )
         SELECT l.key FROM locked l
-        WHERE l.reference NOT IN (SELECT unnest(v_seen)) OR l.reference IS NULL AND l.predecessor IS NOT NULL
+        WHERE l.reference NOT IN (SELECT unnest(v_seen)) -- another job has the key now, or its rival was a predecessor
+           OR (l.reference IS NULL AND l.predecessor IS NOT NULL) -- only a predecessor is left
     LOOP
         SELECT h.* INTO reference, state, is_predecessor
         FROM queen.unique_keys x CROSS JOIN LATERAL queen._key_rival(x, (x.reference = ANY (p_ended)) IS TRUE,

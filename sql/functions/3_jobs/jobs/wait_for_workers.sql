@@ -13,6 +13,7 @@ BEGIN
                 ELSE 'Its worker ' END,
             to_json(w.name), ' ', r.explanation), NULL, NULL)::queen.job_wait_row END
         FROM queen.workers w
+        -- waitsFor is the reason that a worker has reported for taking no job of a task.
         CROSS JOIN LATERAL jsonb_to_recordset(w.tasks) t (queue text, "waitsFor" text)
         LEFT JOIN (VALUES
             (1, 'concurrency', 'limit', 'runs as many jobs of this task as its concurrency allows.'),
@@ -24,6 +25,7 @@ BEGIN
         ) r (place, reason, cause, explanation)
             ON r.reason = CASE WHEN w.reported_at < now() - queen._worker_timeout() / 2 THEN 'silent' ELSE t."waitsFor" END
         WHERE w.tenant_id = r_queue.tenant_id AND w.reported_at > now() - queen._worker_timeout() AND t.queue = r_queue.name
+        -- A free worker has no reason and so comes first, which makes the result NULL.
         ORDER BY r.place NULLS FIRST, w.name
         LIMIT 1);
 END $$;

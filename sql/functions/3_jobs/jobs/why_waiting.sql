@@ -12,11 +12,13 @@ DECLARE
     v_now timestamptz := clock_timestamp();
     r_cursor queen.log_consumers := (
         SELECT x FROM queen.log_consumers x WHERE x.partition_id = r_job.partition_id AND x.consumer_group = v_group);
+    -- The job is suspected of having crashed a worker, and must run with no other handler in its process.
     v_is_suspect boolean := (SELECT x.handling = 'alone' AND x.handling_to = r_job."offset" FROM queen._cursor_at(r_cursor, r_job."offset") x);
     r_hold queen.job_wait_row := queen._wait_for_hold(r_job, r_queue.id, v_group, v_now);
     r_ahead queen.job_row_v2;
     r_wait queen.job_wait_row;
 BEGIN
+    -- First, whatever stops the job regardless of other jobs: pauses, a missing key, a hold, or its own back-off (run_at).
     IF queen._is_paused('pop_maintenance_mode') THEN
         RETURN queen._job_wait('paused', 'Deliveries are paused on the whole server.');
     ELSIF r_queue.paused_at IS NOT NULL THEN
@@ -37,18 +39,21 @@ BEGIN
         RETURN queen._job_wait('behind', 'It was running during several crashes, and cannot run beside another job that was. '
             'It waits for that job or for another worker, and is tried again at %s.', r_job.run_at);
     ELSIF r_job.run_at IS NOT NULL THEN
+        -- A job with steps that is postponed waits for something in its journal. Any other waits for a retry.
         r_wait := queen._explain_awaiting(r_job);
         RETURN CASE WHEN r_wait.cause IS NOT NULL AND (
             SELECT queen._is_postponed(r_job.run_at, x.lease_acquired_at, x.last_error_at, v_now)
             FROM queen._cursor_at(r_cursor, r_job."offset") x) THEN r_wait
             ELSE queen._job_wait('backoff', 'It waits until %s for its next attempt.', r_job.run_at) END;
     END IF;
+    -- Next, a task without workers, or an earlier job of an ordered partition that runs or waits for a retry.
     r_ahead := queen._job_ahead(r_job, r_queue, r_cursor);
     IF r_ahead.run_at IS NULL AND v_group = v_task_group AND NOT queen._task_has_worker(r_queue, v_group, v_popped_at) THEN
         RETURN queen._job_wait('no_worker', 'No worker has this task.'); -- a job that is not due needs none yet
     ELSIF r_ahead.state IN ('running', 'canceling') OR r_ahead.run_at IS NOT NULL THEN
         RETURN queen._with_hung_jobs(queen._wait_behind(r_ahead), r_queue, v_group, r_job.partition_id);
     END IF;
+    -- Next, a limit, a group other than the task's that does not pop, or an earlier job that is merely pending.
     r_wait := queen._wait_at_limit(r_job, r_queue, r_cursor, v_group, v_now);
     IF r_wait.cause IS NOT NULL THEN
         RETURN r_wait;
@@ -59,17 +64,19 @@ BEGIN
     ELSIF r_ahead.state IS NOT NULL THEN
         RETURN queen._wait_behind(r_ahead);
     END IF;
+    -- Last, the workers are full, or the job only waits for its turn.
     r_wait := queen._wait_for_workers(r_queue);
     IF r_wait.cause IS NOT NULL AND v_group = v_task_group THEN
         RETURN r_wait;
     END IF;
     RETURN queen._job_wait('ready', 'It is ready and waits for a free worker' || CASE
         WHEN starts_with(r_job.partition, queen._spread_prefix('low')) THEN ', which takes jobs of a higher priority first.'
+        -- The number of earlier jobs is named if there are at least two.
         WHEN r_job."offset" > r_cursor.committed + 2
             THEN format(', after up to %s earlier jobs.', r_job."offset" - r_cursor.committed - 1) ELSE '.' END);
 END $$;
 
--- Plain consumers do not report themselves, so a lease or a recent pop counts too, as in
+-- Reports whether a task has a worker. Plain consumers do not report themselves, so a lease or a recent pop counts too, as in
 -- _task_states. Where workers do report, only a pop of the last seconds does, because the rest is usually from one that has stopped.
 CREATE OR REPLACE FUNCTION queen._task_has_worker(q queen.queues, p_group text, p_popped_at timestamptz) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
@@ -97,11 +104,13 @@ BEGIN
     IF NOT r_queue.ordered OR r_job."offset" <= r_cursor.committed OR queen._is_unordered(r_job.partition_id, r_job.consumer_group) THEN
         RETURN r_ahead;
     END IF;
+    -- Start at the first unfinished message. Among the 1,000 from there on, prefer one that is running.
     v_at := coalesce(queen._first_open(r_part.id, r_cursor.consumer_group, r_cursor.next_due), (
         SELECT m.at FROM queen._message_offsets(r_part.id, r_job.consumer_group, greatest(r_cursor.committed + 1, r_part.log_start), 1) m));
     SELECT coalesce(min(lower(s.offsets)) FILTER (WHERE s.state IN ('running', 'canceling')), min(lower(s.offsets))) INTO v_at
     FROM queen._states(r_part.id, r_job.consumer_group, v_at, least(v_at + 999, r_job."offset" - 1), clock_timestamp()) s
-    WHERE s.state IN ('running', 'canceling', 'retrying') OR s.state IN ('pending', 'queued') AND r_cursor.lease_conflated IS NOT TRUE;
+    WHERE s.state IN ('running', 'canceling', 'retrying')
+       OR (s.state IN ('pending', 'queued') AND r_cursor.lease_conflated IS NOT TRUE); -- with one_run_per, a waiting job is replaced
     r_ahead.transaction_id := queen._id_at(r_part.id, r_part.log_start, v_at);
     IF r_ahead.transaction_id IS NOT NULL THEN
         r_ahead := queen._job_status(r_queue.tenant_id,
@@ -110,6 +119,7 @@ BEGIN
     RETURN r_ahead;
 END $$;
 
+-- Returns the reason of a job that waits behind r_ahead: its cause, explanation, waits_until and blocked_by.
 CREATE OR REPLACE FUNCTION queen._wait_behind(r_ahead queen.job_row_v2) RETURNS queen.job_wait_row
 LANGUAGE sql STABLE AS $$
     SELECT ROW('behind', format('It waits behind job %s, which %s.', to_json(left(r_ahead.transaction_id, 100)), CASE
@@ -125,6 +135,8 @@ CREATE OR REPLACE FUNCTION queen._wait_at_limit(r_job queen.job_row_v2, r_queue 
 RETURNS queen.job_wait_row
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
+    -- r_group has the limits of the whole group, and r_each those for each of its partitions. A rate limit is a bucket of tokens, of which
+    -- a job needs one. _limited_until checks the rate if it is given the tokens, and the concurrency if it is given the leases.
     r_group queen.group_controls := (SELECT x FROM queen._controls(r_queue.id, p_group) x);
     r_each queen.partition_controls := (SELECT x FROM queen.partition_controls x WHERE x.queue_id = r_queue.id AND x.consumer_group = p_group);
     v_tokens double precision := (

@@ -5,6 +5,9 @@
  * p_reference_times has, for each group, the time in the references that the server has returned, if it is known.
  * The messages for a task get those of its rules that they can meet, unless p_own_options marks them as in log_push_v1.
  *
+ * The arguments from p_queues on are those of log_push_v1. The result has the position, whether this call has replayed anything, and in
+ * groups and frames the groups that have stored messages, and how many.
+ *
  * Locks:     the file's row, then as log_push_v1. Only the server that owns the file locks its row, so this order is
  *            safe.
  * Isolation: READ COMMITTED only: the position must be read after the lock.
@@ -61,6 +64,7 @@ BEGIN
     r_out.groups := '{}';
     r_out.frames := '{}';
     IF r_out.replayed THEN
+        -- Calls of a task's own code make an undecided queue a task. It is too late to refuse an ambiguous one, so its worker fails it.
         PERFORM queen._decide_marked(queen._tenant(p_tenant_id), p_queues, p_counts, p_own_options, p_skip_locked => false);
         p_headers := queen._check_own_pushes(queen._tenant(p_tenant_id), p_queues, p_partitions, p_counts, p_payloads, p_headers,
             p_own_options, p_may_refuse => false);
@@ -70,6 +74,7 @@ BEGIN
             SELECT least(p_reference_times[g] + interval '1 minute', clock_timestamp()) FROM generate_subscripts(p_queues, 1) g));
         v_rows := queen._push_by_rules(r_push, v_ruled, p_payloads, p_transaction_ids, p_keys, p_producer_subs => p_producer_subs,
             p_headers => p_headers);
+        -- Add up the stored messages of each group.
         FOREACH r_row IN ARRAY coalesce(v_rows, '{}') LOOP
             IF r_row.status = 'failed' THEN
                 PERFORM queen._raise(r_row.code, r_row.error);
@@ -81,16 +86,23 @@ BEGIN
                 r_out.frames[v_at] := r_out.frames[v_at] + r_row.frames;
             END IF;
         END LOOP;
-        PERFORM queen._record_places(v_rows, p_counts, array_agg(ROW(i, queen._job_hash(queen._tenant(p_tenant_id), g.queue, g.partition,
-            p_transaction_ids[i]), coalesce(g.at, clock_timestamp()), NULL)::queen._timed_job),
-                CASE WHEN g.at IS NULL THEN 'spooled' ELSE 'fired' END)
-        FROM unnest(p_queues, p_partitions, p_counts, queen._running_sums(p_counts), p_reference_times) g (queue,
-            partition, items, last_item, at),
+        -- The references of spooled messages have a time instead of an offset, so record where they lead. The state is spooled if
+        -- that time is unknown, and otherwise fired, as for a timer.
+        PERFORM queen._record_places(v_rows, p_counts,
+            array_agg(ROW(i, -- item
+                queen._job_hash(queen._tenant(p_tenant_id), g.queue, g.partition, p_transaction_ids[i]),
+                coalesce(g.at, clock_timestamp()), -- deliver_at
+                NULL -- scheduled_at
+            )::queen._timed_job),
+            CASE WHEN g.at IS NULL THEN 'spooled' ELSE 'fired' END)
+        FROM unnest(p_queues, p_partitions, p_counts, queen._running_sums(p_counts), p_reference_times)
+                g (queue, partition, items, last_item, at),
             generate_series(g.last_item - g.items + 1, g.last_item) i
         WHERE p_transaction_ids[i] IS NOT NULL
         GROUP BY g.at IS NULL;
         UPDATE queen.spool_files SET position = p_to, updated_at = clock_timestamp()
             WHERE spool_id = p_spool_id AND file = p_file;
+        -- Some group has no time, as in a file of release 6 or earlier.
         PERFORM queen._note_inexact_references()
         WHERE cardinality(p_queues) > coalesce(cardinality(array_remove(p_reference_times, NULL)), 0);
         r_out.position := p_to;

@@ -12,6 +12,9 @@
  * A group fails with QN409 if it has plaintext for an encrypted queue, or if p_sealed disagrees with the queue. Without
  * p_sealed, any payload shaped like an envelope counts as one.
  *
+ * An *envelope* is an encrypted payload, and p_sealed says for each group whether the server has encrypted it. p_producer_subs has the
+ * authenticated sender of each item. With p_skip_locked, a group whose partition is locked is returned as busy.
+ *
  * Locks:     free spread partitions, without waiting; missing queues in name order; missing partitions; partitions in id order, FOR NO
  *            KEY UPDATE; then the ids of jobs. If a message needs the rules of a task, each group takes its locks in turn, beginning
  *            with its unique keys and timers.
@@ -45,9 +48,9 @@ DECLARE
     r_row queen.push_row;
     v_rows queen.push_row[];
     v_is_single boolean := cardinality(p_queues) = 1 AND p_counts[1] > 0 AND p_sealed[1] IS NOT TRUE; -- one group without encryption
-    v_is_checked boolean;
+    v_is_checked boolean; -- the arguments have passed the checks
     r_push queen._push_request;
-    v_ruled queen._ruled_group[];
+    v_ruled queen._ruled_group[]; -- NULL unless a message needs the rules of a task
 BEGIN
     IF p_own_options IS NOT NULL THEN
         IF array_dims(p_own_options) <> array_dims(p_payloads) THEN
@@ -71,7 +74,7 @@ BEGIN
     END IF;
     IF p_headers IS NOT NULL THEN
         PERFORM queen._check_priorities(p_tenant_id, p_queues, p_partitions, p_counts, p_headers);
-        v_is_single := v_is_single AND queen._loaded_for(p_headers[1]) IS NULL;
+        v_is_single := v_is_single AND queen._loaded_for(p_headers[1]) IS NULL; -- a message for one consumer group needs _push_by_rules
     END IF;
 
     -- Store the messages, by the short path if possible.
@@ -81,13 +84,18 @@ BEGIN
             p_checks_rules => p_own_options[1] IS NOT TRUE);
     END IF;
     IF r_appended.at IS NOT NULL THEN
-        RETURN NEXT ROW(0, 'queued', r_appended.partition_id, r_appended.at, r_appended.message_id, r_appended.created_at,
-            1, 0, CASE WHEN r_appended.partition <> p_partitions[1] THEN '{0}'::integer[] END, NULL, NULL, NULL,
-            NULL, r_appended.referenced_partition, NULL)::queen.push_row;
+        RETURN NEXT ROW(0, 'queued', r_appended.partition_id, -- grp, status, partition_id
+            r_appended.at, r_appended.message_id, r_appended.created_at, -- base_offset, id_base, created_at
+            1, 0, -- frames, first_item
+            CASE WHEN r_appended.partition <> p_partitions[1] THEN '{0}'::integer[] END, -- items, set if the message was spread
+            NULL, NULL, NULL, NULL, -- item_ids, item_offsets, code, error
+            r_appended.referenced_partition, NULL -- reference
+        )::queen.push_row;
     ELSE
         IF r_push.tenant_id IS NULL THEN -- one message has not needed it so far
             r_push := queen._new_push_request(p_tenant_id, p_queues, p_partitions, p_counts, p_nonces, p_sealed, p_skip_locked);
         END IF;
+        -- Calls of a task's own code make an undecided queue a task, and are refused if their arguments are ambiguous.
         IF true = ANY (p_own_options) THEN
             PERFORM queen._decide_marked(p_tenant_id, p_queues, p_counts, p_own_options, p_skip_locked);
             p_headers := queen._check_own_pushes(p_tenant_id, p_queues, p_partitions, p_counts, p_payloads, p_headers, p_own_options,

@@ -1,4 +1,5 @@
--- Implements push_many_v1 and push_many_v2.
+-- Implements push_many_v1 and push_many_v2. It checks the arguments, pushes a group of messages for each partition, and expands
+-- the result, which has a row for each segment, to a row for each message.
 CREATE OR REPLACE FUNCTION queen._push_many(
     p_queue text,
     p_payloads json[],
@@ -17,8 +18,8 @@ DECLARE
     v_headers text[] := queen._headers_texts(p_headers, coalesce(v_items, 0));
     v_tenant uuid := queen._current_tenant();
     v_rules jsonb;
-    v_counts integer[];
-    v_starts integer[] := '{0}'::integer[];
+    v_counts integer[]; -- the size of each group
+    v_starts integer[] := '{0}'::integer[]; -- the number of messages before each group
     v_order integer[]; -- input positions, from 0, grouped by partition
 BEGIN
     IF p_transaction_ids IS NOT NULL OR p_keys IS NOT NULL THEN
@@ -47,6 +48,7 @@ BEGIN
     END IF;
 
     v_timeout := queen._limit_lock_wait();
+    -- If any message needs the rules of a task, all are stored as jobs.
     SELECT m.rules INTO v_rules FROM queen._message_rules(v_tenant, ARRAY[p_queue]) m;
     IF v_rules <> '{}' THEN
         p_partitions := CASE WHEN cardinality(v_partitions) = 1 THEN array_fill(v_partitions[1], ARRAY[v_items]) ELSE v_partitions END;
@@ -60,6 +62,7 @@ BEGIN
             RETURN;
         END IF;
     END IF;
+    -- Otherwise push one group, or sort the messages into a group for each partition.
     IF v_partitions[1] COLLATE "C" = ALL (v_partitions) THEN
         v_rows := queen._push_one_group(queen._new_push_request(v_tenant, ARRAY[p_queue], ARRAY[v_partitions[1]], ARRAY[v_items]),
             v_payloads, p_transaction_ids, p_keys, p_headers => v_headers);
@@ -85,6 +88,8 @@ BEGIN
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);
 
+    -- k counts the messages of a row from 0. A row lists their positions in its group in items, or else they follow first_item.
+    -- Duplicates have item_ids and item_offsets. The id of a stored message is that of its segment, with k as the last five hex digits.
     RETURN QUERY
     SELECT m.item, m.status, m.id::uuid, coalesce(p_transaction_ids[m.item + 1], m.id), m.at, m.name
     FROM (
@@ -99,7 +104,7 @@ BEGIN
                        CASE WHEN u.items IS NULL THEN v_partitions[u.grp + 1]
                            ELSE queen._partition_name(u.partition_id) END AS name
                 FROM unnest(v_rows) u
-                WHERE CASE WHEN u.code IS NULL THEN true ELSE queen._raise(u.code, u.error) IS NULL END
+                WHERE CASE WHEN u.code IS NULL THEN true ELSE queen._raise(u.code, u.error) IS NULL END -- raises the error of a refused group
                 OFFSET 0 -- once per segment
             ) s
         ) r

@@ -36,18 +36,21 @@ BEGIN
         IF p_headers ? 'regent-priority' THEN
             PERFORM queen._check_priorities(v_tenant, ARRAY[p_queue], ARRAY[p_partition], '{1}', ARRAY[v_headers]);
         END IF;
+        -- The message comes from an export, and is for one consumer group; see 3_jobs/jobs/loaded_copies.sql.
         IF p_headers ? 'regent-for-group' THEN
             r_job := queen._push_loaded(v_tenant, p_queue, p_partition, v_payload, p_transaction_id, p_key, v_headers);
             v_timeout := set_config('lock_timeout', v_timeout, true);
             RETURN r_job;
         END IF;
     END IF;
+    -- Try the short path, which returns no offset if it declines. The first field of each result is the item, 0.
     r_appended := queen._append_one(v_tenant, p_queue, p_partition, v_payload, p_transaction_id, p_key, v_headers, p_checks_rules => true);
     IF r_appended.at IS NOT NULL THEN
         v_timeout := set_config('lock_timeout', v_timeout, true);
         RETURN ROW(0, 'queued', r_appended.message_id, r_appended.transaction_id, r_appended.at,
             r_appended.partition)::queen.pushed_message;
     END IF;
+    -- A message that a rule of its task changes is stored as a job, and any other by the general push.
     v_rules := queen._rules_of_message(v_tenant, p_queue, p_partition, v_headers, v_payload);
     IF v_rules IS NOT NULL THEN
         SELECT * INTO r_job FROM queen._push_as_jobs(v_tenant, p_queue, v_rules, ARRAY[v_payload], ARRAY[p_partition],
@@ -59,10 +62,10 @@ BEGIN
         ARRAY[v_payload], queen._array_of(p_transaction_id), queen._array_of(p_key), p_headers => queen._array_of(v_headers)))[1];
     IF r_row.code IS NOT NULL THEN
         PERFORM queen._raise(r_row.code, r_row.error);
-    ELSIF r_row.items IS NOT NULL THEN
+    ELSIF r_row.items IS NOT NULL THEN -- it may have gone to a spread partition
         p_partition := queen._partition_name(r_row.partition_id);
     END IF;
-    v_id := coalesce(r_row.id_base, r_row.item_ids[1]);
+    v_id := coalesce(r_row.id_base, r_row.item_ids[1]); -- a duplicate has the id and offset of its original in item_ids and item_offsets
     v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN ROW(0, r_row.status, v_id, coalesce(p_transaction_id, v_id::text),
         coalesce(r_row.item_offsets[1], r_row.base_offset), p_partition)::queen.pushed_message;

@@ -14,6 +14,7 @@ BEGIN
     r_timer.message_id := queen._id_base(p_at, p_sequence);
     r_timer.transaction_id := r_schedule.name || '@' || v_time;
     r_timer.payload := r_schedule.payload;
+    -- The schedule has the expiry as a duration, and the job needs it as a time.
     IF (r_schedule.headers ->> 'regent-expires-ms') COLLATE "C" ~ '^[0-9]{1,13}$' THEN
         r_timer.expires_at :=
             date_trunc('milliseconds', p_at) + (r_schedule.headers ->> 'regent-expires-ms')::bigint * interval '1 ms';
@@ -50,11 +51,13 @@ DECLARE
     v_count integer;
 BEGIN
     next_at := queen._next_time(r_rule, p_oldest);
+    -- Only one time is due.
     IF next_at > p_now THEN
         times := CASE WHEN p_catch_up = 'none' AND p_now - p_oldest > interval '1 minute' THEN '{}'
                       ELSE ARRAY[p_oldest] END;
         RETURN;
     END IF;
+    -- Several are due. The range excludes its start, so it begins a second before the oldest.
     v_count := CASE WHEN p_catch_up = 'all' OR p_now - p_oldest <= interval '5 seconds' THEN 1000
                     WHEN p_catch_up = 'latest' THEN 1 ELSE 0 END;
     times := queen._last_times(r_rule, p_oldest - interval '1 second', v_count, p_now);
@@ -77,7 +80,7 @@ DECLARE
     v_bytes_left bigint := 8388608;
     v_at timestamptz;
     v_ids tid[];
-    v_advanced queen.schedules[];
+    v_advanced queen.schedules[]; -- the new values of the rows v_ids
     v_timers queen.log_timers[];
     r_schedule queen.schedules;
     r_timer queen.log_timers;
@@ -100,18 +103,19 @@ BEGIN
         END;
         IF r_schedule.last_error IS NULL THEN
             v_key := CASE WHEN r_due.times <> '{}' THEN r_schedule.headers ->> 'regent-unique-key' END;
+            -- The schedule is unique. Without a key, the condition is NULL.
             IF NOT queen._is_bad_key(v_key) THEN
                 v_at := r_due.times[cardinality(r_due.times)];
                 v_free := CASE WHEN concat(r_schedule.queue, E'\x1f', v_key) = ANY (v_taken) THEN false
                     ELSE queen._take_schedule_key(queen._schedule_timer(r_schedule, v_at, 0), v_key) END;
-                IF v_free IS NULL THEN
+                IF v_free IS NULL THEN -- an open transaction has the key, so the schedule is tried again soon
                     UPDATE queen.schedules s SET fire_at = p_now + interval '1 second' WHERE s.ctid = v_id;
                     CONTINUE;
                 END IF;
                 v_taken := array_append(v_taken, concat(r_schedule.queue, E'\x1f', v_key));
                 r_due.times := CASE WHEN v_free THEN ARRAY[v_at] ELSE '{}' END;
             END IF;
-            IF r_due.times[1] IS DISTINCT FROM r_schedule.next_at THEN
+            IF r_due.times[1] IS DISTINCT FROM r_schedule.next_at THEN -- the oldest due time does not fire
                 r_schedule.last_missed_at := p_now;
             END IF;
             r_schedule.next_at := r_due.next_at;
@@ -129,7 +133,7 @@ BEGIN
                 r_schedule.last_fired_at := v_at;
             END LOOP;
         END IF;
-        r_schedule.payload := NULL;
+        r_schedule.payload := NULL; -- the update below does not need it
         v_ids := array_append(v_ids, v_id);
         v_advanced := array_append(v_advanced, r_schedule);
         EXIT WHEN least(v_rows_left, v_bytes_left) <= 0;

@@ -1,4 +1,5 @@
--- These functions do for schedules what those of 3_jobs/timers/due_timers.sql do for timers.
+-- These functions find and lock the due schedules, so that the backlog of one queue does not delay the others.
+-- 3_jobs/timers/due_timers.sql does the same for timers.
 
 /*
  * Returns the queues that have due schedules, of one tenant or with NULL of all.
@@ -13,6 +14,7 @@ DECLARE
 BEGIN
     SELECT array_agg(d.tenant_id), array_agg(d.queue) INTO v_tenants, v_queues
     FROM (SELECT s.tenant_id, s.queue FROM queen.schedules s WHERE s.fire_at <= p_now ORDER BY s.fire_at LIMIT 200) d;
+    -- With so many, some queues may be missing. Each step of the recursion then skips to the first schedule of the next queue.
     IF cardinality(v_queues) = 200 THEN
         RETURN QUERY
         WITH RECURSIVE oldest AS (
@@ -52,6 +54,7 @@ DECLARE
     v_queues text[] := ARRAY(SELECT d.queue FROM queen._due_schedule_queues(p_tenant_id, p_now) d ORDER BY random());
     v_share integer := p_limit;
 BEGIN
+    -- If more than p_limit schedules are due, each queue gets an equal share.
     IF cardinality(v_queues) > 1 THEN
         PERFORM FROM unnest(v_queues) q (name) CROSS JOIN LATERAL (
             SELECT FROM queen.schedules s WHERE s.tenant_id = p_tenant_id AND s.queue = q.name AND s.fire_at <= p_now
@@ -59,6 +62,7 @@ BEGIN
         OFFSET p_limit LIMIT 1;
         v_share := CASE WHEN FOUND THEN greatest(p_limit / cardinality(v_queues), 1) ELSE p_limit END;
     END IF;
+    -- turn is a schedule's position in its queue. There are more if a queue has used its whole share, or some queues have had no turn.
     SELECT coalesce(array_agg(d.id ORDER BY d.turn, q.n), '{}'), (max(d.turn) = v_share OR cardinality(v_queues) > p_limit) IS TRUE
     INTO schedules, more
     FROM unnest(v_queues[:p_limit]) WITH ORDINALITY q (name, n)

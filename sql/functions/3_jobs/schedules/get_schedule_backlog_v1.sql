@@ -11,9 +11,9 @@ AS $$
 BEGIN
     PERFORM queen._require_whole_server();
     RETURN QUERY
-    SELECT count(*) FILTER (WHERE s.fire_at IS NOT NULL AND s.last_error IS NULL)::integer,
-           count(*) FILTER (WHERE s.fire_at IS NULL)::integer,
-           count(s.last_error)::integer,
+    SELECT count(*) FILTER (WHERE s.fire_at IS NOT NULL AND s.last_error IS NULL)::integer, -- active
+           count(*) FILTER (WHERE s.fire_at IS NULL)::integer, -- paused
+           count(s.last_error)::integer, -- failing
            greatest(date_part('epoch', clock_timestamp() - min(s.fire_at) FILTER (WHERE s.last_error IS NULL)), 0)
     FROM queen.schedules s;
 END $$;

@@ -3,6 +3,8 @@
  * the queue's setting. Locks and isolation are those of set_schedule_v1. p_payload_key and p_null_payload say what an
  * encrypted payload hides: its unique key, and whether it is the JSON null.
  *
+ * p_apply_definition is false for a call of the task's own code, which has applied the task's rules itself.
+ *
  * Raises:    QN400; QN409 with detail p_sealed[0] for an encryption mismatch, as in log_apply_timers_v1; 55P03.
  */
 CREATE OR REPLACE FUNCTION queen.log_set_schedule_v1(
@@ -45,6 +47,8 @@ BEGIN
     r_schedule.headers := p_headers;
     r_schedule.catch_up := p_catch_up;
     r_schedule.producer_sub := p_producer_sub;
+    -- A schedule that the task declares keeps the values that are not given. Any other gets the task's rules. _with_stored_call converts
+    -- the payload for a Python task.
     SELECT * INTO r_declared FROM queen.schedules s
     WHERE s.tenant_id = r_schedule.tenant_id AND s.queue = r_schedule.queue AND s.name = r_schedule.name AND s.definition IS NOT NULL
     FOR UPDATE;

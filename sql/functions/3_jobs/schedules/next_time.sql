@@ -1,4 +1,8 @@
--- Returns the position of the lowest set bit at or above p_from, or NULL.
+-- A cron rule has a bit mask for each field, in which bit n is set if the value n matches. A *clock reading* is a local time without a
+-- zone, and an *instant* is a timestamptz.
+
+-- Returns the position of the lowest set bit at or above p_from, or NULL. x & -x keeps only the lowest set bit of x, and
+-- subtracting 1 sets the bits below it, which are counted: 10100 gives 00100, then 00011, and so 2. All 64 are set if x is 0.
 CREATE OR REPLACE FUNCTION queen._next_bit(p_mask bigint, p_from integer) RETURNS integer
 LANGUAGE sql IMMUTABLE AS $$
     SELECT p_from + nullif(bit_count((((p_mask >> p_from) & -(p_mask >> p_from)) - 1)::bit(64)), 64)::integer
@@ -16,9 +20,12 @@ DECLARE
     v_weekday integer := date_part('dow', p_at);
     v_days_left integer := date_part('day', date_trunc('month', p_at) + interval '1 month - 1 day')::integer - v_day;
 BEGIN
-    RETURN ((r_rule.days >> v_day) | (r_rule.days >> (32 + v_days_left))
-        | (r_rule.weekdays >> v_weekday) | (r_rule.weekdays >> (7 * ((v_day + 6) / 7) + v_weekday))
-        | CASE WHEN v_days_left < 7 THEN r_rule.weekdays >> (7 * 6 + v_weekday) ELSE 0 END) & 1 = 1;
+    RETURN ((r_rule.days >> v_day) -- as in 15
+        | (r_rule.days >> (32 + v_days_left)) -- L-3
+        | (r_rule.weekdays >> v_weekday) -- fri
+        | (r_rule.weekdays >> (7 * ((v_day + 6) / 7) + v_weekday)) -- fri#3
+        | CASE WHEN v_days_left < 7 THEN r_rule.weekdays >> (7 * 6 + v_weekday) ELSE 0 END -- friL
+    ) & 1 = 1;
 END $$;
 
 /*
@@ -77,6 +84,8 @@ BEGIN
         IF queen._utc_offset(v_checked, r_rule.timezone) <> v_offset THEN
             p_from := queen._clock_change(p_from, v_checked, r_rule.timezone);
         ELSIF v_checked < v_at THEN
+            -- The candidate is over a day away. A change of the offset can move it by at most about a day, so the search continues shortly
+            -- before it.
             p_from := greatest(v_checked, v_at - interval '48 hours');
         ELSE
             RETURN v_at;
@@ -93,7 +102,7 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._next_time(r_rule queen.schedule_rule, p_after timestamptz) RETURNS timestamptz
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    v_every_hour CONSTANT bigint := (1 << 24) - 1;
+    v_every_hour CONSTANT bigint := (1 << 24) - 1; -- the bits of all 24 hours
     v_after timestamptz := date_trunc('second', p_after, 'UTC');
     v_clock timestamp;
     v_at timestamptz;

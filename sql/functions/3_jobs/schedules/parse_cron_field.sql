@@ -25,10 +25,11 @@ CREATE OR REPLACE FUNCTION queen._parse_relative_day(p_item text, p_field text, 
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_item text COLLATE "C" := p_item;
-    v_from_end text[] := regexp_match(v_item, '^l(?:-([0-9]{1,4}))?$');
-    v_in_week text[] := regexp_match(v_item, '^([0-9]+|[a-z]{3})(?:l|#([0-9]{1,4}))$');
+    v_from_end text[] := regexp_match(v_item, '^l(?:-([0-9]{1,4}))?$'); -- l or l-3
+    v_in_week text[] := regexp_match(v_item, '^([0-9]+|[a-z]{3})(?:l|#([0-9]{1,4}))$'); -- fril or fri#3, or with a number for the day
     v_day integer := queen._cron_value(v_in_week[1], 0, p_names);
 BEGIN
+    -- The item has no #, and no L or W other than within a name such as jul or wed.
     IF v_item !~ '#|(^|[^a-z])(lw?|w|[a-z]{3}l)($|[^a-z])' THEN
         RETURN NULL;
     END IF;
@@ -79,6 +80,7 @@ BEGIN
             v_mask := v_mask | (1::bigint << v_bit);
             CONTINUE;
         END IF;
+        -- The parts of first-last/step, each of which can be NULL. * has no first, and first/step runs to the end of the range.
         v_parts := regexp_match(v_item COLLATE "C", '^(?:[*]|([a-z0-9]+)(?:-([a-z0-9]+))?)(?:/([0-9]{1,4}))?$');
         v_step := coalesce(v_parts[3]::integer, 1);
         v_first := CASE WHEN v_parts[1] IS NULL THEN p_min ELSE queen._cron_value(v_parts[1], p_min, p_names) END;

@@ -39,7 +39,9 @@ DECLARE
         WHEN '@weekly' THEN '0 0 * * 0' WHEN '@daily' THEN '0 0 * * *' WHEN '@midnight' THEN '0 0 * * *'
         WHEN '@hourly' THEN '0 * * * *' ELSE v_text END, ' ');
     v_count integer := cardinality(v_fields);
+    -- The first character that is not printable ASCII.
     v_character text := substring(v_text FROM '[^ -~]');
+    -- A field with a space beside one of its operators, as in "1, 15" or "* /5".
     v_split_field text := substring(v_text FROM '[^ ]+(?: [,#-] ?| / ?(?=[0-9])|[,#/-] )[^ ]+');
     -- The areas are listed because mon/wed is a mistake in a field, and not a zone.
     v_names_zone boolean := v_text ~ ('(^| )[[(]?((cron_)?tz=|timezone=|utc|gmt|[+-][0-9]{2}:[0-9]{2}'
@@ -91,7 +93,7 @@ BEGIN
     PERFORM queen._check_timezone(p_timezone);
     v_text := queen._normalize_cron(p_cron);
     IF split_part(v_text, ' ', 1) = '@every' THEN
-        r_rule.every_seconds := queen._parse_every(substr(v_text, 8));
+        r_rule.every_seconds := queen._parse_every(substr(v_text, 8)); -- what follows "@every "
         r_rule.starts_at := date_trunc('second', p_now, 'UTC');
         RETURN r_rule;
     END IF;
@@ -110,6 +112,7 @@ BEGIN
     ELSIF string_to_array(v_fields[4], ',') && '{*,*/1}' THEN
         r_rule.days := 0;
     END IF;
+    -- Any start will do, because the search covers 41 years.
     IF queen._next_clock_time(r_rule, '2000-01-01') IS NULL THEN
         PERFORM queen._raise('QN400', 'cron never fires: none of its months has such a day', 'cron');
     END IF;
@@ -123,6 +126,8 @@ LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_fields text[];
 BEGIN
+    -- The last two warnings concern only an expression that restricts the day of week. v_fields[4] is the day of month, and [6] that of
+    -- week.
     IF r_rule.weekdays <> 0 THEN
         v_fields := queen._cron_fields(p_cron);
     END IF;

@@ -23,8 +23,8 @@ BEGIN
         WHERE NOT EXISTS (
             SELECT FROM queen.schedules s
             WHERE s.tenant_id = p_tenant_id AND s.queue = p_queue AND s.name = p_name
-              AND (s.cron = p_cron AND s.timezone = v_timezone
-                OR s.definition ->> 'cron' = p_cron AND coalesce(s.definition ->> 'timezone', 'UTC') = v_timezone));
+              AND ((s.cron = p_cron AND s.timezone = v_timezone)
+                OR (s.definition ->> 'cron' = p_cron AND coalesce(s.definition ->> 'timezone', 'UTC') = v_timezone)));
     END IF;
 END $$;
 
@@ -36,7 +36,7 @@ DECLARE
     v_next timestamptz[] := '{}';
     r_out queen.schedule_row;
 BEGIN
-    IF r_schedule.fire_at IS NOT NULL THEN
+    IF r_schedule.fire_at IS NOT NULL THEN -- it is not paused, so list its next five times
         BEGIN
             v_next := r_schedule.next_at || queen._first_times(r_schedule.rule, r_schedule.next_at, 4);
         EXCEPTION WHEN data_exception THEN
@@ -60,7 +60,7 @@ LANGUAGE sql IMMUTABLE AS $$
     SELECT (r_old.cron, r_old.timezone, r_old.catch_up, r_old.partition, r_old.payload, r_old.encrypted, r_old.headers)
             IS NOT DISTINCT FROM (r_schedule.cron, r_schedule.timezone, r_schedule.catch_up, r_schedule.partition,
                 r_schedule.payload, r_schedule.encrypted, r_schedule.headers)
-        AND (p_paused IS NULL OR p_paused = (r_old.fire_at IS NULL))
+        AND (p_paused IS NULL OR p_paused = (r_old.fire_at IS NULL)) -- fire_at is NULL while it is paused
 $$;
 
 /*
@@ -79,7 +79,7 @@ DECLARE
 BEGIN
     IF queen._is_same_schedule(r_old, r_schedule, p_paused) THEN
         RETURN queen._schedule_row(r_old, 'unchanged');
-    ELSIF r_rule.every_seconds = (r_old.rule).every_seconds THEN
+    ELSIF r_rule.every_seconds = (r_old.rule).every_seconds THEN -- an unchanged @every keeps the time from which it counts
         r_rule := r_old.rule;
     END IF;
     r_schedule.next_at := r_old.next_at;
@@ -125,7 +125,7 @@ BEGIN
     ELSIF (r_schedule.headers ->> 'regent-expires-ms') COLLATE "C" !~ '^[1-9][0-9]{0,12}$' THEN
         PERFORM queen._raise('QN400', 'expiresMs must be a whole number from 1 to 9999999999999', 'expiresMs');
     END IF;
-    PERFORM queen._check_timer(queen._schedule_timer(r_schedule, v_now, 0));
+    PERFORM queen._check_timer(queen._schedule_timer(r_schedule, v_now, 0)); -- checks the message, with a timer that is not stored
 
     SELECT * INTO r_old FROM queen.schedules s
     WHERE s.tenant_id = r_schedule.tenant_id AND s.queue = r_schedule.queue AND s.name = r_schedule.name;

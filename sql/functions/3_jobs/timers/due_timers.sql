@@ -3,7 +3,7 @@
 CREATE OR REPLACE FUNCTION queen._first_timers(p_tenant_id uuid) RETURNS TABLE (tenant_id uuid, queue text, fire_at timestamptz)
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    -- The conditions on fire_at imply the predicate of the index.
+    -- Each step skips to the first timer of the next queue. The conditions on fire_at imply the predicate of the index.
     RETURN QUERY
     WITH RECURSIVE oldest AS (
         (SELECT t.tenant_id, t.queue, t.fire_at FROM queen.log_timers t
@@ -74,6 +74,8 @@ BEGIN
         OFFSET p_limit LIMIT 1;
         v_share := CASE WHEN FOUND THEN greatest(p_limit / cardinality(v_queues), 1) ELSE p_limit END;
     END IF;
+    -- turn is a timer's position in its queue, and fits means that the timers up to it stay within 8 MiB. There are more if a queue has
+    -- used its whole share, a timer does not fit, or some queues have had no turn.
     SELECT array_agg(locked.id) FILTER (WHERE locked.fits),
         max(locked.turn) = v_share OR NOT bool_and(locked.fits) OR cardinality(v_queues) > p_limit
     INTO timers, more

@@ -27,6 +27,7 @@ BEGIN
     WITH failed AS (
         UPDATE queen.log_timers t
         SET attempts = t.attempts + 1, last_error = r_result.error,
+            -- 31 prevents an overflow
             fire_at = p_now + least(p_backoff_min_ms * 2 ^ least(t.attempts, 31), p_backoff_max_ms) * interval '1 ms'
         WHERE t.ctid = ANY (p_timers)
         RETURNING t.ctid AS id, t.attempts
@@ -50,6 +51,7 @@ BEGIN
             GROUP BY 1
             ORDER BY 1
         LOOP
+            -- Create the partition if it is missing, and keep it from being deleted.
             PERFORM queen._provision(ARRAY[r_result.queue], ARRAY[r_target.name], r_result.tenant_id);
             v_partition_id := (queen._partition_ids(ARRAY[r_result.queue], ARRAY[r_target.name], r_result.tenant_id))[1];
             SELECT p.id INTO STRICT v_partition_id FROM queen.log_partitions p WHERE p.id = v_partition_id FOR KEY SHARE;
@@ -66,6 +68,8 @@ BEGIN
                 RETURNING l AS letter
             )
             SELECT array_agg(f.letter) INTO v_letters FROM dead_lettered f;
+            -- Enqueue the task's hook on_failure, and let the job's signals and a waiting parent follow. Its hash has the timer's
+            -- partition.
             PERFORM queen._notify_failure(l),
                 queen._follow_ended_timer(queen._job_hash(r_result.tenant_id, r_result.queue, h.partition, l.transaction_id), l)
             FROM unnest(v_letters) l JOIN unnest(r_target.message_ids, r_target.partitions) h (message_id, partition) USING (message_id);

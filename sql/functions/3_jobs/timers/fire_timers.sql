@@ -55,7 +55,7 @@ BEGIN
         ELSIF r_group.status = 'failed' THEN
             r_out.dead_letters := queen._fail_timers(r_out, r_group.timers, p_now,
                 p_max_attempts, p_backoff_min_ms, p_backoff_max_ms);
-        ELSIF r_out.more THEN
+        ELSIF r_out.more THEN -- they are busy, and other timers are due
             UPDATE queen.log_timers t SET fire_at = p_now + interval '1 second' WHERE t.ctid = ANY (r_group.timers);
         END IF;
         RETURN NEXT r_out;
@@ -66,6 +66,9 @@ END $$;
 /*
  * Calls _try_push_timers for batches that agree on _deduplicates, in turns that keep the order of each partition. Once a
  * partition has been busy, so are its later timers, which would otherwise wait for the lock again or overtake.
+ *
+ * One push either deduplicates all of its timers or none. If the timers of a partition are D D N D, where D deduplicates, they go in three
+ * turns: D D, then N, then D.
  */
 CREATE OR REPLACE FUNCTION queen._push_timers_in_turns(p_tenant_id uuid, p_timers tid[])
 RETURNS TABLE (timers tid[], status text, error text)
@@ -73,13 +76,13 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_batch record;
     v_ready tid[];
-    v_busy bigint[] := '{}'; -- targets
+    v_busy bigint[] := '{}'; -- the numbers of the partitions that have been busy
 BEGIN
     IF (SELECT count(DISTINCT queen._deduplicates(t.headers)) FROM queen.log_timers t WHERE t.ctid = ANY (p_timers)) = 1 THEN
         RETURN QUERY SELECT * FROM queen._try_push_timers(p_tenant_id, p_timers);
         RETURN;
     END IF;
-    -- A target is the number of a partition. Its next turn begins at each timer that differs from the one before it.
+    -- A target is a partition, numbered for this call. Its next turn begins at each timer that differs from the one before it.
     -- A loop, because each batch depends on the outcome of those before it.
     FOR r_batch IN
         SELECT array_agg(numbered.id) AS ids, array_agg(numbered.target) AS targets

@@ -17,6 +17,7 @@ BEGIN
         PERFORM queen._raise('QN400', 'p_limit must be positive', 'p_limit');
     END IF;
     RETURN QUERY
+    -- The number of due timers, whether it has reached p_limit, and the seconds by which the oldest is late.
     SELECT count(*)::integer, count(*) = p_limit, greatest(date_part('epoch', v_now - min(d.since)), 0)
     FROM (
         SELECT greatest(t.deliver_at, t.updated_at) AS since FROM queen.log_timers t

@@ -19,7 +19,7 @@ BEGIN
     RETURN (
         -- Each name takes one index lookup, however many timers the queue before it has.
         WITH RECURSIVE names (queue, n) AS (
-            SELECT coalesce(r_after.name, '') COLLATE "C", 0
+            SELECT coalesce(r_after.name, '') COLLATE "C", 0 -- row 0 is only the starting point
             UNION ALL
             SELECT t.queue, listed.n + 1
             FROM names listed

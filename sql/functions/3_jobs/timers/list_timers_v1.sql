@@ -21,7 +21,7 @@ BEGIN
         PERFORM queen._raise('QN400', 'limit must be between 1 and 10000', 'p_limit');
     END IF;
     RETURN QUERY
-    SELECT t.queue, t.timer_key, t.partition, t.deliver_at, t.transaction_id, t.message_id, NULL::json,
+    SELECT t.queue, t.timer_key, t.partition, t.deliver_at, t.transaction_id, t.message_id, NULL::json AS payload,
            t.encrypted, t.producer_sub, t.attempts, t.last_error, t.created_at, t.updated_at
     FROM queen.log_timers t
     WHERE t.tenant_id = v_tenant AND t.queue = p_queue AND t.timer_key > coalesce(p_after, '')

@@ -1,3 +1,11 @@
+-- These functions return sets of timers, each with a status:
+--
+-- - queued: their messages are stored.
+-- - busy: their partition is locked, or the time has run out. They stay due.
+-- - id_locked: an open transaction has stored a job with the id of one of them. They stay due too. Unlike busy, this need not hold up the
+--   others of the set, if their order does not matter.
+-- - failed: the push was refused with the given error, which counts as an attempt.
+
 /*
  * Calls _push_timers for all timers together. If that fails, it pushes to each partition separately, so that a locked
  * or damaged partition, or a locked id, delays only its own timers. The first attempt waits for locks, because a partition
@@ -14,12 +22,15 @@ DECLARE
     v_id_locked tid[];
     r_batch record;
 BEGIN
+    -- First, all timers together.
     BEGIN
         RETURN QUERY SELECT * FROM queen._push_timers(p_tenant_id, p_timers, p_skip_locked => false);
         RETURN;
     EXCEPTION WHEN OTHERS THEN
         v_deadline := clock_timestamp() + interval '1 second';
     END;
+    -- Second, the timers of each requested partition, without waiting. Those for Default in an unordered queue are jobs without a
+    -- key, which may overtake each other.
     FOR r_batch IN
         SELECT array_agg(t.ctid) AS timers,
             t.partition = 'Default' AND NOT (SELECT q.ordered FROM queen._named_queue(p_tenant_id, t.queue) q) AS is_unordered
@@ -27,7 +38,8 @@ BEGIN
         CROSS JOIN LATERAL queen._fired_partition(p_tenant_id, t.queue, t.partition, t.transaction_id, t.headers, t.message_id,
             t.updated_at) p
         WHERE t.ctid = ANY (p_timers)
-        -- A call creates all of its missing partitions or none, and an open transaction may be creating one.
+        -- A call creates all of its missing partitions or none, and an open transaction may be creating one. The timers for
+        -- Default go to several spread partitions, so those for the reserved ones, which take generated ids, get a call of their own.
         GROUP BY t.queue, t.partition, queen._is_reserved(p.name)
         ORDER BY random()
     LOOP
@@ -35,12 +47,12 @@ BEGIN
             IF status = 'id_locked' AND r_batch.is_unordered THEN
                 v_id_locked := v_id_locked || timers;
             ELSE
-                status := replace(status, 'id_locked', 'busy');
+                status := replace(status, 'id_locked', 'busy'); -- to keep their order, all of them wait
                 RETURN NEXT;
             END IF;
         END LOOP;
     END LOOP;
-    -- These come last, because finding many locked ids takes a while.
+    -- Third, separate the unordered timers with locked ids from the others. They come last, because finding many takes a while.
     v_deadline := clock_timestamp() + interval '250 ms';
     FOR r_batch IN
         SELECT array_agg(t.ctid) AS timers FROM queen.log_timers t WHERE t.ctid = ANY (v_id_locked) GROUP BY t.queue ORDER BY random()

@@ -2,7 +2,7 @@
  * Applies timer operations for a server. Each element of p_operations has queue, timer_key, transaction_id and either
  * cancel: true or partition, payload and headers (JSON text in strings, which the caller has validated), delay_ms or
  * deliver_at, encrypted, sealed and grp. sealed tells whether the server encrypted the payload, and must match the
- * queue's setting.
+ * queue's setting. encrypted marks a payload that the client has encrypted itself. grp is only repeated in the error.
  *
  * Locks:     timer rows in (queue, timer_key) order, each as _accept_timer. p_lock_timeout_ms limits each wait until the
  *            transaction ends.

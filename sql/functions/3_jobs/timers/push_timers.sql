@@ -16,6 +16,8 @@ CREATE OR REPLACE FUNCTION queen._fired_partition(
 ) RETURNS TABLE (name text)
 LANGUAGE sql STABLE AS $$
     SELECT coalesce(CASE WHEN p_partition = 'Default' THEN (
+        -- o.ordered is whether the queue was ordered when the timer or its schedule was stored. records_completions marks a task. A timer
+        -- without an id of its own has its message id as p_id.
         SELECT CASE WHEN NOT o.ordered AND q.records_completions AND queen._message_key(p_headers) IS NULL
                 AND (p_id = p_message_id::text OR strpos(p_headers, '"regent-schedule"') > 0)
             THEN queen._spread_name(queen._first_reserved() + queen._priority_base(p_headers))
@@ -47,6 +49,8 @@ DECLARE
     r_push queen._push_request;
     v_rows queen.push_row[];
 BEGIN
+    -- Arrange the timers as the arguments of a push: items has an element for each timer, and groups one for each queue, partition and
+    -- encryption. is_chosen means that the partition was chosen for Default. sealed timers need no check of their encryption.
     WITH due AS (
         SELECT t.ctid AS id, t.queue, t.message_id, t.transaction_id, t.payload, t.producer_sub, t.expires_at,
                queen._message_key(t.headers) AS key, queen._fired_headers(t.headers) AS headers,
@@ -79,6 +83,7 @@ BEGIN
             GROUP BY 1, 2, 3 ORDER BY 1, 2, 3
         ) g
     ) groups;
+    -- Push. The timers that are not deduplicated keep their message ids.
     r_push := queen._new_push_request(p_tenant_id, r.queues, r.partitions, r.counts, p_sealed => r.sealed, p_skip_locked => p_skip_locked);
     r_push.of_timers := true;
     r_push.deduplicates := r.message_ids IS NULL;
@@ -88,6 +93,7 @@ BEGIN
     IF array_remove(r.expiries, NULL) <> '{}' THEN
         PERFORM queen._record_expiries(v_rows, r.counts, r.expiries);
     END IF;
+    -- Record where the references of the timers now lead, with a row for each time that they may have.
     -- An id that the timer has generated is never used again, so a search for it finds the right message. The job of a
     -- task gets a row all the same, from which a bulk cancellation learns when it was enqueued.
     PERFORM queen._record_places(v_rows, r.counts, array_agg(ROW(u.i, queen._job_hash(p_tenant_id, t.queue, t.partition, t.transaction_id),
@@ -99,6 +105,7 @@ BEGIN
             SELECT n.name FROM (SELECT DISTINCT unnest(r.queues)) n (name), queen._named_queue(p_tenant_id, n.name) q
             WHERE queen._records_completions(q.id)))) OFFSET 0) t
     CROSS JOIN LATERAL unnest(queen._timer_times(t.timer)) d (at);
+    -- Return the timers of each group. grp counts from 0, and v_ends has the last item of each. The code 55P03 marks a locked id.
     v_ends := queen._running_sums(r.counts);
     RETURN QUERY
     SELECT r.timers[coalesce(v_ends[u.grp], 0) + 1 : v_ends[u.grp + 1]], u.status,

@@ -90,8 +90,11 @@ BEGIN
     VALUES (r_timer.tenant_id, r_timer.queue, r_timer.timer_key, r_timer.partition, r_timer.message_id,
         coalesce(r_timer.transaction_id, r_timer.message_id::text), r_timer.payload,
         r_timer.encrypted IS TRUE, r_timer.producer_sub, r_timer.deliver_at,
-        CASE WHEN r_timer.repeated_job IS NULL THEN r_timer.deliver_at ELSE v_now END, v_now, v_now,
+        CASE WHEN r_timer.repeated_job IS NULL THEN r_timer.deliver_at ELSE v_now END, -- fire_at
+        v_now, v_now, -- created_at, updated_at
         r_timer.headers, r_timer.expires_at, r_timer.from_definition, r_timer.key_role, r_timer.unique_key, r_timer.repeated_job)
+    -- If the new timer replaces one of the same job, earlier_times keeps the times of up to 1,000 earlier references, so that they still
+    -- lead to it. updated_at then always exceeds created_at, by which RETURNING tells a replacement from an insert.
     ON CONFLICT (tenant_id, queue, timer_key) DO UPDATE
     SET partition = excluded.partition, message_id = excluded.message_id,
         transaction_id = CASE WHEN v_keeps_id THEN t.transaction_id ELSE excluded.transaction_id END,
@@ -125,7 +128,8 @@ BEGIN
     WHERE t.tenant_id = p_tenant_id AND t.queue = p_queue AND t.timer_key = p_timer_key
     RETURNING * INTO r_timer;
     PERFORM queen._record_canceled_timer(r_timer) FROM queen._named_queue(p_tenant_id, r_timer.queue) q
-    WHERE queen._records_completions(q.id);
+    WHERE queen._records_completions(q.id); -- a task has defined the queue
     RETURN ROW(CASE WHEN r_timer.queue IS NULL THEN 'absent' ELSE 'cancelled' END,
-        p_queue, p_timer_key, r_timer.transaction_id, NULL, NULL)::queen.timer_result_row;
+        p_queue, p_timer_key, r_timer.transaction_id, NULL, NULL -- no message_id or deliver_at
+    )::queen.timer_result_row;
 END $$;

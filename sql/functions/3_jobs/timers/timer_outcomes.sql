@@ -1,9 +1,10 @@
--- The reference of a timer has its queue, partition, transaction id and time; see 3_jobs/jobs/locate.sql.
+-- The reference of a timer has its queue, partition, transaction id and time; see 3_jobs/jobs/locate.sql. When the timer is gone, a
+-- row of log_timer_outcomes, its *outcome*, tells where its message is or that it was canceled.
 
 -- Returns the hash that identifies a delayed job while it has no offset: in log_timer_outcomes, and under _timer_place.
 CREATE OR REPLACE FUNCTION queen._job_hash(p_tenant_id uuid, p_queue text, p_partition text, p_id text) RETURNS bigint
 LANGUAGE sql STABLE AS $$
-    SELECT hashtextextended(concat_ws(E'\x1f', p_tenant_id, p_queue, p_partition, p_id) COLLATE "C", 95)
+    SELECT hashtextextended(concat_ws(E'\x1f', p_tenant_id, p_queue, p_partition, p_id) COLLATE "C", 95) -- stored hashes depend on this seed
 $$;
 
 -- Returns when the functions of release 5 or earlier were replaced, or NULL if this installation never had them.
@@ -38,7 +39,8 @@ DECLARE
     v_ids uuid[] := array_fill(NULL::uuid, ARRAY[v_ends[cardinality(v_ends)]]);
     v_offsets bigint[] := array_fill(NULL::bigint, ARRAY[cardinality(v_ids)]);
 BEGIN
-    -- Find the partition and offset of each item.
+    -- Find the partition and offset of each item. A row lists its items in items, or else has frames of them from first_item on.
+    -- These positions count from 0 within the group grp, which follows the v_ends[grp] items of the earlier groups.
     FOREACH r_pushed IN ARRAY p_rows LOOP
         CONTINUE WHEN r_pushed.status NOT IN ('queued', 'duplicate');
         FOR v_frame IN 1..coalesce(cardinality(r_pushed.items), r_pushed.frames) LOOP
@@ -54,6 +56,7 @@ BEGIN
     WHERE (SELECT p.log_start <= v_offsets[job.item] OR queen._job_goes_on(p.id, v_offsets[job.item])
            FROM queen.log_partitions p WHERE p.id = v_ids[job.item])
     ON CONFLICT DO NOTHING;
+    -- Move the signals that the jobs received as timers to the journals of their messages.
     PERFORM queen._follow_fired(array_agg(f.job_hash), array_agg(v_ids[f.item]), array_agg(v_offsets[f.item]))
     FROM (SELECT DISTINCT job.job_hash, job.item FROM unnest(p_jobs) job
         WHERE p_state = 'fired' AND v_offsets[job.item] IS NOT NULL) f;
@@ -79,6 +82,7 @@ BEGIN
     IF r_timer.key_role = 'awaits' THEN
         PERFORM queen._wake_first_waiter(r_timer);
     END IF;
+    -- Deal with the job's signals and with a parent that waits for it. There is no dead letter.
     PERFORM queen._follow_ended_timer(queen._job_hash(r_timer.tenant_id, r_timer.queue, r_timer.partition, r_timer.transaction_id),
         r_letter => NULL);
     PERFORM queen._record_task_event(q.id, 'canceled', 1) FROM queen._named_queue(r_timer.tenant_id, r_timer.queue) q;
@@ -97,8 +101,8 @@ BEGIN
     RETURN v_count;
 END $$;
 
--- Deletes a timer that the caller holds, and lets its references lead to the message that has replaced it. Without
--- scheduled_at, they do not change when that was requested.
+-- Deletes a timer that the caller holds, and lets its references lead to the message that has replaced it. Their outcomes get no
+-- scheduled_at, so that the time at which that message was requested stays the same.
 CREATE OR REPLACE FUNCTION queen._replace_timer(p_timer tid, p_partition_id uuid, p_offset bigint) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE

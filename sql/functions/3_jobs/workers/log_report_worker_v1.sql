@@ -5,6 +5,8 @@
  * It changes no queue, because it would then hold the locks of many. Instead it returns as unsettled the positions in
  * p_tasks, from 0, for which the server must call define_job_queue_v1.
  *
+ * A *program* is a set of workers with the same tasks. 3_jobs/job_queues/README.md explains definitions and their states.
+ *
  * Locks:     the worker's row; task_definitions and schedules, SKIP LOCKED; as _lapse_removed_tasks.
  * Isolation: READ COMMITTED only.
  * Bounds:    the definitions of the worker's tasks, the tenant's workers, and as _unattended.
@@ -25,8 +27,8 @@ DECLARE
     v_queues text[];
     v_definitions jsonb[];
     v_running jsonb;
-    v_hashes jsonb;
-    v_ended text[];
+    v_hashes jsonb; -- the hash of its definition for each of the worker's queues
+    v_ended text[]; -- warnings about the schedules that this report ends
     r_worker queen.workers;
 BEGIN
     PERFORM queen._require_read_committed(), queen._check_name(p_name, 'name');
@@ -45,8 +47,11 @@ BEGIN
         definition_hashes = v_hashes
     RETURNING w.* INTO r_worker;
 
-    -- Many workers share these rows, so each is written only if it is not recent. A task does not identify this program if
-    -- another one has it too; see _lapse_removed_tasks. That remains so while the other one replaces its workers.
+    -- Note that the worker's definitions and schedules are still in use. Many workers share these rows, so each is written only if
+    -- it is not recent. A definition with schedules also gets worker_tasks, by which _lapse_removed_tasks recognizes a later version
+    -- of this program. They leave out a task q that another program has without this task, if that program is too old to be
+    -- such a version, or if q was left out before. The latter keeps q out while the other program replaces its workers.
+    -- programs has those that lack one of this worker's tasks.
     WITH programs AS MATERIALIZED (
         SELECT w.definition_hashes || '{}' AS tasks, min(w.started_at) AS started_at FROM queen.workers w -- || decompresses it once
         WHERE w.tenant_id = v_tenant AND w.reported_at > now() - queen._worker_timeout() AND NOT w.definition_hashes ?& v_queues
@@ -62,7 +67,7 @@ BEGIN
         SELECT x.ctid FROM unnest(v_queues, v_definitions) u (queue, definition), LATERAL (
             SELECT d.ctid FROM queen.task_definitions d
             WHERE d.tenant_id = v_tenant AND d.queue = u.queue AND d.definition = u.definition
-              AND (d.reported_at < now() - interval '10 s' OR d.reported_at IS NOT NULL AND d.worker_tasks IS NULL)
+              AND (d.reported_at < now() - interval '10 s' OR (d.reported_at IS NOT NULL AND d.worker_tasks IS NULL))
             FOR NO KEY UPDATE SKIP LOCKED) x));
     UPDATE queen.schedules s SET declared_at = now()
     WHERE s.ctid = ANY (ARRAY(
@@ -79,18 +84,23 @@ BEGIN
         'priorities', queen._ready_priorities(v_tenant, p_tasks),
         'unsettled', ARRAY(
             SELECT u.n - 1 FROM unnest(v_queues, v_definitions) WITH ORDINALITY u (queue, definition, n)
+            -- A task is settled if all of the following hold.
             WHERE NOT EXISTS (
                 SELECT FROM queen.task_definitions own
                 JOIN queen.queue_definitions applied USING (tenant_id, queue)
                 CROSS JOIN LATERAL queen._definition_in_force(own.tenant_id, own.queue) in_force
                 CROSS JOIN LATERAL queen._withheld_members(applied.created_queue, in_force.may_change_limits) withheld
                 WHERE own.tenant_id = v_tenant AND own.queue = u.queue AND own.definition = u.definition
+                  -- The worker's definition is active, is known to be reported, and has the worker's permission to change limits.
                   AND own.state = 'active' AND own.reported_at IS NOT NULL AND (own.may_change_limits OR NOT p_change_limits)
+                  -- The queue exists, and has the definition in force, apart from the members that it cannot get.
                   AND applied.expires_at IS NULL AND applied.definition - withheld = in_force.definition - withheld
+                  -- None of its schedules is missing.
                   AND NOT EXISTS (
                       SELECT FROM jsonb_array_elements(in_force.definition -> 'schedules') m WHERE (
                           SELECT true FROM queen.schedules s
                           WHERE s.tenant_id = own.tenant_id AND s.queue = own.queue AND s.name = m ->> 'name') IS NULL)
+                  -- No other definition is due to lapse.
                   AND NOT EXISTS (
                       SELECT FROM queen.task_definitions o
                       WHERE o.tenant_id = own.tenant_id AND o.queue = own.queue AND queen._must_lapse(o, own))

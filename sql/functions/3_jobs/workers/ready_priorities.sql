@@ -7,7 +7,7 @@
 CREATE OR REPLACE FUNCTION queen._ready_priority(p_queue_id uuid, p_group text) RETURNS text
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_normal CONSTANT integer := 0; -- see _priority_base
+    v_normal CONSTANT integer := 0; -- the values of arrivals.priority_base
     v_high CONSTANT integer := 3000;
     r_pop queen._pop_request;
     v_arrived integer[] := ARRAY(
@@ -34,5 +34,6 @@ BEGIN
             queen._ready_priority(q.id, queen._definition_group(queen._full_definition(t.definition)))), '{}'))
         FROM jsonb_to_recordset(p_tasks) t (queue text, definition jsonb, "waitsFor" text)
         CROSS JOIN LATERAL queen._named_queue(p_tenant_id, t.queue) q
+        -- Both reasons mean that the worker has no free slot.
         WHERE t."waitsFor" IN ('maxRunning', 'abandoned') AND NOT q.ordered);
 END $$;

@@ -23,8 +23,9 @@ END $$;
 -- because their program may only be down.
 CREATE OR REPLACE FUNCTION queen._doctor_workers(p_tenant_id uuid) RETURNS SETOF queen.doctor_row
 LANGUAGE sql STABLE AS $$
-    SELECT 'workers', 'warning', concat('queue ', f.queue, ' of tenant ' || nullif(f.tenant_id, queen._current_tenant())::text),
-        f.finding, NULL::text
+    SELECT 'workers' AS check_name, 'warning' AS severity,
+        concat('queue ', f.queue, ' of tenant ' || nullif(f.tenant_id, queen._current_tenant())::text) AS object,
+        f.finding, NULL::text AS statement
     FROM (
         SELECT t.tenant_id, u.queue, u.finding
         FROM (SELECT DISTINCT w.tenant_id FROM queen.workers w WHERE w.tenant_id = coalesce(p_tenant_id, w.tenant_id)) t,
@@ -33,6 +34,6 @@ LANGUAGE sql STABLE AS $$
         SELECT d.tenant_id, d.queue, format('schedule %s has ended, because its task seems to have been removed; start a worker with '
             'that task to restore it, or delete the queue', s -> 'name')
         FROM queen.queue_definitions d, jsonb_array_elements(d.ended_schedules) s
-        WHERE d.tenant_id = coalesce(p_tenant_id, d.tenant_id) AND s -> 'fire_at' <> 'null'
+        WHERE d.tenant_id = coalesce(p_tenant_id, d.tenant_id) AND s -> 'fire_at' <> 'null' -- it was not paused
     ) f
 $$;
