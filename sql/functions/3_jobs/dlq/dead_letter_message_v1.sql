@@ -35,6 +35,7 @@ BEGIN
     PERFORM queen._check_dead_letter(r_cursor, p_offset, p_reason);
     IF p_offset <= r_cursor.committed THEN -- it can only be an open message, whose row is removed
         r_cursor := queen._cursor_at(r_cursor, p_offset);
+        -- With -1, it does not end as skipped, because its failure is recorded below.
         IF queen._skip_open(r_cursor.partition_id, p_group, p_offset, p_offset, p_skipped_to => -1) = 0 THEN
             PERFORM queen._raise('QN409', format('the group has already finished the message at offset %s', p_offset));
         END IF;

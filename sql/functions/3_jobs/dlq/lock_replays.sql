@@ -14,7 +14,8 @@ DECLARE
     v_replays queen._replay[] := '{}';
 BEGIN
     FOR r_replay IN
-        SELECT given.item, given.id, given.partition_id, (SELECT p.name FROM queen.log_partitions p WHERE p.id = given.partition_id) AS partition,
+        SELECT given.item, given.id, given.partition_id,
+            (SELECT p.name FROM queen.log_partitions p WHERE p.id = given.partition_id) AS partition,
             letter.consumer_group, letter.transaction_id, letter.failed_at, letter.only_group, letter.unique_key, letter.error,
             NULL AS code, NULL AS result, NULL AS message_id, NULL AS "offset"
         FROM unnest(p_ids, p_partition_ids) WITH ORDINALITY given (id, partition_id, item)

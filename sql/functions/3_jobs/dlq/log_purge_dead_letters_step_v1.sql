@@ -64,7 +64,7 @@ BEGIN
         array_agg(g.queue_id) AS queue_ids, array_agg(g.bytes) AS bytes
     INTO r_gone FROM gone g;
     PERFORM queen._record_purge(r_gone.queue_ids, r_gone.bytes);
-    -- These are partition ids and offsets. What was kept to find their jobs may no longer be needed.
+    -- ids are those of the partitions. If a message is deleted too, nothing is left of its job for a reference to find.
     PERFORM queen._forget_references_to(r_gone.ids, r_gone.offsets);
     r_out.worked := cardinality(v_ids);
     r_out.done := r_out.worked < v_max;

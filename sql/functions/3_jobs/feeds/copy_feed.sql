@@ -1,8 +1,7 @@
 /*
  * Pushes the messages that a feed has popped, and gives back those that it cannot push now, so that a later step pops them again.
- * The messages of a source
- * partition must be adjacent and in order. Normally one push stores them all. After an error, the push is halved until
- * it succeeds or has only the message at fault, so that the messages before that one and those of other partitions are
+ * The messages of a source partition must be adjacent and in order. Normally one push stores them all. After an error, the push is
+ * halved until it succeeds or has only the message at fault, so that the messages before that one and those of other partitions are
  * still copied.
  *
  * Locks:     the caller holds the cursors. Then as log_push_v1.

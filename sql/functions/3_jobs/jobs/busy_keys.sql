@@ -1,9 +1,10 @@
 -- A job with a key of partition_by holds that key's partition until its transaction ends, so two transactions with the same
 -- keys in different orders would deadlock. Such jobs are independent, and one without an id cannot be a duplicate. If its
 -- partition stays busy for a short time, it is therefore stored as a timer, which needs no such lock. The timer is due at once,
--- and fires as soon as the partition is free. An application's payloads are never encrypted (p_sealed) and have no sender that a
--- server has authenticated (p_producer_sub).
--- This concerns the jobs that cannot be arrivals: those of enqueue_many_v2, and large, unique or expiring ones.
+-- and fires as soon as the partition is free.
+--
+-- This concerns the jobs that cannot be arrivals: those of enqueue_many_v2, and large, unique or expiring ones. No server is involved,
+-- so none has encrypted the payloads (p_sealed) or authenticated their sender (p_producer_sub).
 
 -- Lowers lock_timeout for the wait for a key, and returns the previous value. The wait is well below the default of
 -- deadlock_timeout. A transaction waits in vain only once, because it may have thousands of further jobs; _defer_busy_keys then

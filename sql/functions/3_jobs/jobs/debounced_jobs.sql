@@ -91,7 +91,7 @@ BEGIN
         ELSIF v_offset IS NOT NULL THEN
             PERFORM queen._replace_timer(r.id, r.partition_id, v_offset);
         ELSE
-            CONTINUE;
+            CONTINUE; -- it fires
         END IF;
         v_removed := array_append(v_removed, r.id);
     END LOOP;

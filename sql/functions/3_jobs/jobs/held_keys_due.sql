@@ -124,7 +124,7 @@ END $$;
 
 -- Reports whether an open transaction may have popped a job that seems to wait, and may be running it already. Such a transaction
 -- has changed the cursor, or is making a first delivery. The caller must have a transaction id.
--- It finds the writer of the cursor's row by xmax.
+-- The cursor's xmax names the transaction that is changing it.
 CREATE OR REPLACE FUNCTION queen._may_be_starting(p_tenant_id uuid, p_reference text) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
 DECLARE

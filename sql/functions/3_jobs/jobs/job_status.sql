@@ -58,6 +58,7 @@ BEGIN
             OFFSET 0 -- a list of offsets could become a filter on all dead letters of the partition
         ) d
         ORDER BY d.failed_at DESC LIMIT 1;
+    -- It has expired if it ended no earlier than its expiry, and either never started or was ended because of that.
     ELSIF r_job.state IN ('canceled', 'skipped') AND r_job.expires_at <= coalesce(r_job.finished_at, p_now)
         AND (r_job.attempts = 0 OR r_job.finished_at = r_job.expires_at) THEN -- the times are equal after _end_late_job
         RETURN queen._as_expired(r_job);

@@ -135,7 +135,7 @@ BEGIN
     END IF;
     RETURN (
         SELECT f.at
-        FROM (
+        FROM ( -- only one branch runs: forward with p_from, and otherwise backward
             (SELECT x.base_offset, x.end_offset, x.id_base, x.transaction_ids, x.offsets FROM queen.log_segments x
              WHERE x.partition_id = r_part.id AND x.base_offset BETWEEN v_first AND v_last AND p_from IS NOT NULL
              ORDER BY x.base_offset LIMIT p_segments)

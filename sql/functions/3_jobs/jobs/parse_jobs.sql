@@ -36,6 +36,7 @@ BEGIN
     IF v_ms IS NOT NULL AND v_text IS NOT NULL THEN
         PERFORM queen._raise('QN400', format('%s cannot be combined with %s', p_ms, p_at), p_ms);
     ELSIF v_ms IS NOT NULL THEN
+        -- About 30 years back and 3,000 years ahead.
         v_at := p_from + least(greatest(v_ms, -1e12), 1e14)::float8 * interval '1 ms'; -- the limits prevent an overflow
     ELSIF v_text IS NULL THEN
         RETURN NULL;

@@ -15,7 +15,7 @@ DECLARE
     v_released text[];
 BEGIN
     FOR v_timer_key IN SELECT j.timer_key COLLATE "C" FROM unnest(p_jobs) j WHERE num_nonnulls(j.timer_key, j.unique_key) = 2 ORDER BY 1 LOOP
-        EXIT WHEN NOT queen._count_lock(32); -- a transaction takes no more of them once it has 32 such locks
+        EXIT WHEN NOT queen._count_lock(32); -- a transaction takes no more of them once 32 locks have been counted
         PERFORM pg_advisory_xact_lock(queen._timer_lock(p_tenant_id, p_queue, v_timer_key));
     END LOOP;
     -- Find the timers that are replaced, their unique keys, and the jobs that have those keys.

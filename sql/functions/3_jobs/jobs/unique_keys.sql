@@ -254,6 +254,7 @@ BEGIN
             AND NOT queen._holds_key(k.tenant_id, k.predecessor)
             AND NOT EXISTS (SELECT FROM queen._first_waiter(k.tenant_id, k.queue, k.key));
         UPDATE queen.unique_keys k
+        -- checks counts the examinations. The interval has reached a day long before the tenth.
         SET checks = least(k.checks + 1, 10), check_at = now() + least(interval '10 minutes' * 2 ^ k.checks, interval '1 day')
         WHERE k.ctid = ANY (v_rows);
     END IF;

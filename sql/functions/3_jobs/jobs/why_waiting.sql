@@ -15,7 +15,7 @@ DECLARE
     -- The job is suspected of having crashed a worker, and must run with no other handler in its process.
     v_is_suspect boolean := (SELECT x.handling = 'alone' AND x.handling_to = r_job."offset" FROM queen._cursor_at(r_cursor, r_job."offset") x);
     r_hold queen.job_wait_row := queen._wait_for_hold(r_job, r_queue.id, v_group, v_now);
-    r_ahead queen.job_row_v2;
+    r_ahead queen.job_row_v2; -- the unfinished job before it in an ordered partition
     r_wait queen.job_wait_row;
 BEGIN
     -- First, whatever stops the job regardless of other jobs: pauses, a missing key, a hold, or its own back-off (run_at).

@@ -39,7 +39,8 @@ BEGIN
             t.updated_at) p
         WHERE t.ctid = ANY (p_timers)
         -- A call creates all of its missing partitions or none, and an open transaction may be creating one. The timers for
-        -- Default go to several spread partitions, so those for the reserved ones, which take generated ids, get a call of their own.
+        -- Default go to several spread partitions, among them the reserved ones, which take generated ids and which no application's
+        -- transaction holds. The timers for those get a call of their own, so that they do not wait for the others.
         GROUP BY t.queue, t.partition, queen._is_reserved(p.name)
         ORDER BY random()
     LOOP

@@ -50,7 +50,7 @@ DECLARE
     v_rows queen.push_row[];
 BEGIN
     -- Arrange the timers as the arguments of a push: items has an element for each timer, and groups one for each queue, partition and
-    -- encryption. is_chosen means that the partition was chosen for Default. sealed timers need no check of their encryption.
+    -- encryption. is_chosen means that the partition was chosen for Default. sealed marks an envelope, or the payload of a definition.
     WITH due AS (
         SELECT t.ctid AS id, t.queue, t.message_id, t.transaction_id, t.payload, t.producer_sub, t.expires_at,
                queen._message_key(t.headers) AS key, queen._fired_headers(t.headers) AS headers,
