@@ -25,18 +25,18 @@ LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_step text := nullif(r_row.step, '');
     v_before bigint := r_row.position - r_row.item_count; -- the position before its first item
-    v_skipped integer := greatest(p_after - v_before, 0);
+    v_skipped integer := greatest(p_after - v_before, 0); -- how many of its items the reader has had
 BEGIN
-    IF r_row.retracts_from > p_after THEN
+    IF r_row.retracts_from > p_after THEN -- the reader has had none of the retracted values
         RETURN '{}';
     ELSIF r_row.kind <> 'values' THEN
         RETURN ARRAY[json_strip_nulls(json_build_object('cursor', r_row.position::text, 'step', v_step,
             CASE r_row.kind WHEN 'retraction' THEN 'retracted' ELSE 'truncated' END, true))];
-    ELSIF starts_with(r_row.items, '[') THEN
+    ELSIF starts_with(r_row.items, '[') THEN -- a plaintext array; an envelope is an object
         RETURN ARRAY(
             SELECT queen._with_json_member(json_build_object('cursor', (v_before + e.number)::text, 'step', v_step), 'value', e.value::text)
             FROM json_array_elements(r_row.items::json) WITH ORDINALITY e (value, number)
-            WHERE e.number > v_skipped AND e.number <= r_row.item_count);
+            WHERE e.number > v_skipped AND e.number <= r_row.item_count); -- any further elements have been truncated
     END IF;
     RETURN ARRAY(
         SELECT json_strip_nulls(json_build_object('cursor', (v_before + number)::text, 'step', v_step, 'encrypted', true, 'index', number - 1,
@@ -71,7 +71,7 @@ BEGIN
         v_bytes := v_bytes + greatest(r_row.bytes, 0);
         v_position := r_row.position;
     END LOOP;
-    -- A standby may not have the reader's last item yet.
+    -- Without later rows, the cursor must be that of the job's last item. A standby is exempt, because it may not have that yet.
     IF NOT FOUND AND p_after > 0 AND r_job.state <> 'unknown' AND NOT pg_is_in_recovery() THEN
         PERFORM queen._raise('QN400', 'after is not the cursor of an item of this job', 'after')
         WHERE NOT EXISTS (SELECT FROM queen._emitted_head(r_key.partition_id, r_key."offset") head WHERE head.position = p_after);
@@ -109,6 +109,7 @@ DECLARE
     r_news queen.job_news_row;
 BEGIN
     r_news.follower := p_number;
+    -- The follower has recently seen the job running, so new items can be returned with the version that it has.
     IF r_follower.running_version IS NOT NULL THEN
         r_news.page := queen._running_page(r_follower);
     END IF;
@@ -123,6 +124,7 @@ BEGIN
         r_news.journal_id := r_key.partition_id;
         r_news.journal_offset := r_key."offset";
     END IF;
+    -- The version is a hash of what a follower waits for, so that the server can tell a change.
     r_news.version := to_hex(hashtextextended(
         concat_ws('/', r_job.state, r_job.attempts, extract(epoch FROM r_job.run_at), r_job.output_pending, r_job.progress) COLLATE "C", 0));
     RETURN r_news;

@@ -21,7 +21,7 @@ BEGIN
     ELSIF NOT r_queue.has_emitted THEN
         UPDATE queen.queues q SET has_emitted = true WHERE q.id = r_queue.id AND NOT q.has_emitted;
     END IF;
-    IF queen._is_open_lease(r_batch.lease_id) THEN
+    IF queen._is_open_lease(r_batch.lease_id) THEN -- the lease of an open message, in an unordered queue
         PERFORM FROM queen.log_open_messages m
         WHERE m.partition_id = r_batch.partition_id AND m.consumer_group = r_batch.consumer_group AND m."offset" = r_batch."offset"
         FOR NO KEY UPDATE;
@@ -48,7 +48,7 @@ BEGIN
         PERFORM queen._raise('QN413', 'an element of values is larger than 1 MiB', 'values');
     ELSIF p_encrypted AND cardinality(r_batch.sizes) > 0 AND NOT queen._are_envelopes(ARRAY[r_batch.items]) THEN
         PERFORM queen._raise('QN409', 'the queue is encrypted: emit the values of its jobs over HTTP', 'values');
-    ELSIF strpos(r_batch.items, E'\\u') > 0 THEN
+    ELSIF strpos(r_batch.items, E'\\u') > 0 THEN -- only an escape can be an unpaired surrogate
         PERFORM queen._check_surrogates(ARRAY[r_batch.items::json]);
     END IF;
 END $$;
@@ -59,6 +59,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_free_bytes integer := 16777216 - coalesce((SELECT head.total_bytes FROM queen._emitted_head(r_row.partition_id, r_row."offset") head), 0);
 BEGIN
+    -- Count the first values whose sizes add up to at most that. The row keeps all of items, but only item_count of them count.
     SELECT count(*), max(running.bytes) INTO r_row.item_count, r_row.bytes
     FROM (SELECT sum(u.size) OVER (ORDER BY u.number) AS bytes FROM unnest(p_sizes) WITH ORDINALITY u (size, number)) running
     WHERE running.bytes <= v_free_bytes;
@@ -97,20 +98,20 @@ BEGIN
     r_batch.consumer_group := coalesce(r_batch.consumer_group, '__QUEUE_MODE__');
     PERFORM queen._check_batch(r_batch, queen._lock_emitting_job(p_tenant_id, r_batch));
     r_journal := queen._journal_of(r_batch.partition_id, r_batch."offset");
-    IF r_batch.step <> '' AND queen._has_step_ended(r_journal, r_batch.step) THEN
+    IF r_batch.step <> '' AND queen._has_step_ended(r_journal, r_batch.step) THEN -- a job without steps has the empty name
         RETURN false;
     END IF;
     SELECT e.lease_id, e.run, e.batch, e.kind INTO r_latest FROM queen._last_emitted(r_journal.partition_id, r_journal."offset", r_batch.step) e;
     v_is_same_lease := r_latest.lease_id IS NOT DISTINCT FROM r_batch.lease_id COLLATE "C";
-    IF r_batch.batch IS NULL THEN
+    IF r_batch.batch IS NULL THEN -- from emit_v1, which does not number its batches
         r_batch.run := CASE WHEN v_is_same_lease THEN r_latest.run ELSE 0 END;
         r_batch.batch := CASE WHEN v_is_same_lease THEN r_latest.batch + 1 ELSE 0 END;
     END IF;
-    IF NOT v_is_same_lease OR r_batch.run > r_latest.run THEN
+    IF NOT v_is_same_lease OR r_batch.run > r_latest.run THEN -- a new run
         PERFORM queen._retract_emitted(r_journal.partition_id, r_journal."offset", r_batch.step, r_batch.lease_id, r_batch.run);
-    ELSIF r_batch.run < r_latest.run OR r_latest.kind = 'truncation' THEN
+    ELSIF r_batch.run < r_latest.run OR r_latest.kind = 'truncation' THEN -- an outdated run, or one that has reached the limit
         RETURN false;
-    ELSIF r_batch.batch <= r_latest.batch THEN
+    ELSIF r_batch.batch <= r_latest.batch THEN -- a repeated request
         RETURN true;
     END IF;
     r_row.partition_id := r_journal.partition_id;

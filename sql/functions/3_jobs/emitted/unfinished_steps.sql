@@ -16,6 +16,7 @@ CREATE OR REPLACE FUNCTION queen._unfinished_emitters(r_journal queen._journal_k
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN (
+        -- Find the distinct names with one index lookup each, beginning after the empty one, which is that of a job without steps.
         WITH RECURSIVE steps (name) AS (
             SELECT '' COLLATE "C"
             UNION ALL

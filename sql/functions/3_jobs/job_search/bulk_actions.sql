@@ -3,6 +3,9 @@
  * so an action visits each job once, even if the job stays as it is or fails again. receipts.sql says when a repeated step
  * only returns its earlier result.
  *
+ * p_after is the member next of the previous step: a cursor of job_cursors.sql, and with receipts a period and that step's id. Jobs from
+ * p_before on, or else from the first step on, are left alone.
+ *
  * Locks:     the step's advisory lock; as _move_all_arrivals; then as _retry_runs, _cancel_runs, _cancel_timer_runs, _cancel_letter_runs,
  *            _redrive_runs or _rerun_runs. It waits at most 5 s for each. A dry run takes only those of _move_all_arrivals.
  * Isolation: READ COMMITTED only, except in a dry run.
@@ -25,6 +28,7 @@ DECLARE
     v_list text := p_action || CASE WHEN p_dry_run THEN ' preview' ELSE '' END; -- a preview's cursor would skip jobs
     r_after record := queen._parse_job_cursor(v_list, split_part(p_after COLLATE "C", '.', 1));
     v_step_id uuid := CASE WHEN NOT p_dry_run THEN queen._bulk_step_id(p_action, p_filter, p_after, p_before) END;
+    -- The stored result, if this step is a repetition.
     v_result json := CASE WHEN v_step_id IS NOT NULL THEN queen._earlier_result(r_filter.tenant_id, v_step_id) END;
     v_runs queen._job_run[];
     v_postponed bigint[]; -- for each run
@@ -36,6 +40,7 @@ BEGIN
     END IF;
 
     -- Find the runs of this step. If more may follow, a position comes after them, which r_changes.runs does not count.
+    -- A step changes only jobs in the log, so the first step of a cancellation moves the arrivals there.
     IF p_action = 'cancel' AND p_after IS NULL AND 'pending' = ANY (r_filter.states) THEN
         PERFORM queen._move_filtered_arrivals(r_filter);
         r_filter.as_of := clock_timestamp();
@@ -44,12 +49,13 @@ BEGIN
     IF p_action = 'rerun' AND p_before IS NOT NULL THEN
         r_filter.to_at := least(r_filter.to_at, r_filter.arrived_before); -- a job that was waiting at the preview must not run twice
     END IF;
-    IF p_filter ? 'reference' THEN
+    IF p_filter ? 'reference' THEN -- the rerun of a single job
         v_runs := queen._completed_run(r_filter, p_filter ->> 'reference');
     ELSE
         v_runs := queen._without_spared_children(p_action, r_filter, ARRAY(
             SELECT s FROM queen._select_jobs(r_filter, r_after.start) s));
     END IF;
+    -- Subtract 1 if the last element has no state, and so is a position.
     r_changes.runs := cardinality(v_runs) - (v_runs <> '{}' AND v_runs[cardinality(v_runs)].state IS NULL)::integer;
     v_postponed := ARRAY(SELECT queen._count_postponed(r_filter, run) FROM unnest(v_runs[:r_changes.runs]) run);
 
@@ -61,12 +67,12 @@ BEGIN
     END IF;
     IF r_changes.runs > 0 AND NOT p_dry_run THEN
         r_changes := queen._change_runs(p_action, r_filter, v_runs[:r_changes.runs]);
-        IF v_runs[1].phase = 1 AND NOT queen._has_queue_or_timers(r_filter.tenant_id, r_filter.queue) THEN
+        IF v_runs[1].phase = 1 AND NOT queen._has_queue_or_timers(r_filter.tenant_id, r_filter.queue) THEN -- phase 1 has the timers
             v_runs := v_runs[:r_changes.runs]; -- the queue consisted of these timers, so a further step would not find it
         END IF;
     END IF;
 
-    -- Report them by queue and state.
+    -- Report them by queue and state. The next step begins at the first run that this one has left, or at the position.
     SELECT json_build_object('matched', coalesce(sum(totals.jobs), 0), 'changed', coalesce(r_changes.changed, 0),
         'canceling', coalesce(r_changes.canceling, 0), 'kept', coalesce(r_changes.kept, 0), 'reason', r_changes.reason,
         'postponed', coalesce(sum(totals.postponed), 0),
@@ -78,6 +84,7 @@ BEGIN
     INTO v_result
     FROM (
         SELECT run.queue, run.state, sum(run.jobs) AS jobs,
+            -- Events are the messages of a named group, in a queue that no task has defined.
             CASE WHEN (SELECT NOT queen._records_completions(q.id) FROM queen._named_queue(r_filter.tenant_id, run.queue) q)
             THEN sum(run.jobs) FILTER (WHERE run.consumer_group NOT IN ('__QUEUE_MODE__', '__timer__')) END AS events,
             nullif(sum(v_postponed[run.ordinality]), 0) AS postponed
@@ -101,6 +108,7 @@ DECLARE
     r_filter queen._job_filter := queen._parse_job_filter(queen._tenant(p_tenant_id), p_filter, CASE p_action
         WHEN 'retry' THEN '{retrying}' WHEN 'redrive' THEN '{dead_letter}' WHEN 'rerun' THEN '{completed}'
         ELSE '{scheduled,pending,running,retrying,dead_letter}' END::text[]);
+    -- The filter names no queue or task, and does not confirm that with all.
     v_is_unlimited boolean := NOT p_filter ?| '{queue,task}' AND NOT p_filter @> '{"all": true}';
 BEGIN
     IF v_is_unlimited AND NOT r_filter.is_strict THEN
@@ -119,19 +127,20 @@ BEGIN
             format('queue %s has no task; to deliver its messages again, seek their group', to_json(r_filter.queue)));
     END IF;
     IF p_action = 'cancel' AND NOT p_filter ? 'state' THEN
-        r_filter.states := array_remove(r_filter.states, 'dead_letter');
+        r_filter.states := array_remove(r_filter.states, 'dead_letter'); -- they are canceled only if the filter names their state
     END IF;
-    -- Events need the name of their queue.
+    -- The messages of a queue that is no task are changed only if the filter names that queue, and are never rerun.
     r_filter.only_tasks := r_filter.only_tasks OR p_action = 'rerun' OR NOT p_filter ?| '{queue,task}';
     r_filter.spares_hooks := p_action IN ('cancel', 'rerun') AND r_filter.queue IS NULL;
     r_filter.purpose := CASE WHEN p_dry_run THEN 'count' ELSE 'change' END;
     r_filter.max_jobs := CASE WHEN p_dry_run THEN 200000 ELSE p_limit END;
-    -- Each job takes a dozen statements.
-    IF r_filter.from_step IS NOT NULL OR p_action = 'cancel' AND 'dead_letter' = ANY (r_filter.states) THEN
+    -- To rewind or cancel a dead letter takes a dozen statements, so such a step has fewer jobs.
+    IF r_filter.from_step IS NOT NULL OR (p_action = 'cancel' AND 'dead_letter' = ANY (r_filter.states)) THEN
         r_filter.max_jobs := least(r_filter.max_jobs, CASE WHEN p_dry_run THEN 5000 ELSE 100 END);
     END IF;
     r_filter.budget := CASE WHEN p_dry_run THEN 210000 ELSE 50000 END;
-    r_filter.reads_payloads := r_filter.reads_payloads OR p_action IN ('redrive', 'rerun') AND NOT p_dry_run;
+    r_filter.reads_payloads := r_filter.reads_payloads OR (p_action IN ('redrive', 'rerun') AND NOT p_dry_run);
+    -- A timer can fire between two steps. Its job is then looked for among the messages that were stored after the action began.
     r_filter.follows_timers := 'scheduled' = ANY (r_filter.states) AND r_filter.error IS NULL AND NOT p_dry_run;
     RETURN r_filter;
 END $$;
@@ -156,8 +165,8 @@ BEGIN
         r_changes := queen._cancel_timer_runs(r_filter, p_runs);
     ELSIF p_runs[1].phase = 3 THEN -- cancel dead letters
         r_changes := queen._cancel_letter_runs(r_filter, p_runs);
-    ELSE
-        -- _job_groups has chosen any other group because it reads the queue, and not through Kafka.
+    ELSE -- cancel unfinished jobs
+        -- Only a group that the filter names needs this check. _job_groups chooses no group that reads through Kafka.
         PERFORM queen._check_cancelable(p_runs[1].queue_id, p_runs[1].partition_id, r_filter.consumer_group)
         WHERE r_filter.consumer_group IS NOT NULL;
         r_changes := queen._cancel_runs(p_runs);
@@ -178,8 +187,10 @@ DECLARE
     r_changes queen._job_changes;
     v_timers queen.log_timers[];
 BEGIN
+    -- Wait for the first timer. The name of a timer's run is its key.
     PERFORM FROM queen.log_timers t
     WHERE t.tenant_id = r_filter.tenant_id AND t.queue = p_runs[1].queue AND t.timer_key = p_runs[1].name FOR UPDATE;
+    -- Lock the others without waiting, and count the runs before the first timer that is locked or gone.
     r_changes.runs := coalesce((
         SELECT u.ordinality - 1 FROM unnest(p_runs) WITH ORDINALITY u
         WHERE u.ordinality > 1 AND (

@@ -42,6 +42,7 @@ DECLARE
         ELSE (SELECT d.at FROM queen._deferred_messages(r_head) d
             WHERE d.at BETWEEN p_low AND p_high ORDER BY d.at DESC LIMIT 1) END];
 BEGIN
+    -- Add the expiries that have passed, between the first open message and the cursor. next_due is NULL without open messages.
     IF r_cursor.next_due IS NOT NULL AND queen._awaits_cancel_hook(r_head.queue_id) THEN
         v_offsets := v_offsets || ARRAY(
             SELECT x."offset" FROM (
@@ -53,5 +54,6 @@ BEGIN
                 ORDER BY y."offset" LIMIT 1000) x
             WHERE x.expires_at <= p_now);
     END IF;
+    -- The lowest offset if p_direction is 1, and the highest if it is -1.
     RETURN (SELECT min(o.at * p_direction) * p_direction FROM unnest(v_offsets) o (at));
 END $$;

@@ -7,10 +7,12 @@
 CREATE OR REPLACE FUNCTION queen._may_have_state(p_states text[], r_head queen.partition_head, r_cursor queen.log_consumers)
 RETURNS boolean
 LANGUAGE sql IMMUTABLE AS $$
-    SELECT ('completed' = ANY (p_states) AND r_cursor.committed >= r_head.log_start
-        OR 'pending' = ANY (p_states) AND r_head.head_offset > coalesce(r_cursor.committed, -1)
-        OR p_states && '{pending,running,retrying}' AND queen._has_tried(r_cursor)
-            AND (r_cursor.next_due IS NOT NULL OR r_head.head_offset > r_cursor.committed)
+    SELECT (('completed' = ANY (p_states) AND r_cursor.committed >= r_head.log_start) -- the cursor has passed a stored message
+        OR ('pending' = ANY (p_states) AND r_head.head_offset > coalesce(r_cursor.committed, -1)) -- a message lies above it
+        -- It has open messages (next_due), or has tried a message above it.
+        OR (p_states && '{pending,running,retrying}' AND queen._has_tried(r_cursor)
+            AND (r_cursor.next_due IS NOT NULL OR r_head.head_offset > r_cursor.committed))
+        -- The cursor tells nothing about these states.
         OR p_states && '{dead_letter,canceled}') IS TRUE
 $$;
 
@@ -31,28 +33,30 @@ CREATE OR REPLACE FUNCTION queen._last_candidate(r_filter queen._job_filter,
     p_group text, p_high bigint)
 RETURNS TABLE (at bigint, cost integer)
 LANGUAGE sql STABLE AS $$
-    SELECT CASE WHEN quick_test.may_match THEN CASE WHEN queen._filters_payloads(r_filter) THEN by_payload.at ELSE p_high END END,
-        coalesce(by_payload.cost, 0)
+    SELECT CASE WHEN quick_test.may_match THEN CASE WHEN queen._filters_payloads(r_filter) THEN by_payload.at ELSE p_high END END AS at,
+        coalesce(by_payload.cost, 0) AS cost
     FROM (
         SELECT p_high IS NOT NULL AND (
             -- Some job can have a wanted state.
-            'completed' = ANY (r_filter.states) AND r_cursor.committed >= r_head.log_start
-            OR r_filter.states && '{pending,running,retrying}' AND (r_head.head_offset > coalesce(r_cursor.committed, -1)
+            ('completed' = ANY (r_filter.states) AND r_cursor.committed >= r_head.log_start)
+            OR (r_filter.states && '{pending,running,retrying}' AND (r_head.head_offset > coalesce(r_cursor.committed, -1)
                 OR (SELECT true FROM queen.log_open_messages m
-                    WHERE m.partition_id = r_head.id AND m.consumer_group = p_group LIMIT 1))
-            OR 'running' = ANY (r_filter.states) AND (SELECT true FROM queen._deferred_messages(r_head) LIMIT 1)
-            OR 'dead_letter' = ANY (r_filter.states) AND (SELECT true FROM queen.log_dlq d WHERE d.partition_id = r_head.id LIMIT 1)
-            OR 'canceled' = ANY (r_filter.states) AND (r_cursor.sought_past IS NOT NULL
+                    WHERE m.partition_id = r_head.id AND m.consumer_group = p_group LIMIT 1)))
+            OR ('running' = ANY (r_filter.states) AND (SELECT true FROM queen._deferred_messages(r_head) LIMIT 1)) -- a canceling job
+            OR ('dead_letter' = ANY (r_filter.states) AND (SELECT true FROM queen.log_dlq d WHERE d.partition_id = r_head.id LIMIT 1))
+            OR ('canceled' = ANY (r_filter.states) AND (r_cursor.sought_past IS NOT NULL
                 OR (SELECT true FROM queen.log_cancellations x WHERE x.partition_id = r_head.id LIMIT 1)
                 OR (SELECT true FROM queen.log_outcomes o
-                    WHERE o.partition_id = r_head.id AND o.consumer_group = p_group AND o.state <> 'completed' LIMIT 1))
+                    WHERE o.partition_id = r_head.id AND o.consumer_group = p_group AND o.state <> 'completed' LIMIT 1)))
         ) AND (
-            -- Some job can have a wanted error and time. In a large partition, finding that out would cost too much.
-            r_filter.error IS NULL AND (r_head.head_stamp < r_filter.from_at) IS NOT TRUE
-            OR r_head.head_offset - r_head.log_start >= 1000
-            OR r_filter.error IS NOT NULL AND queen._has_tried(r_cursor) AND (r_head.head_offset > r_cursor.committed
+            -- Some job can have a wanted error and time. That is so if no error is wanted, and the newest message is recent enough.
+            (r_filter.error IS NULL AND (r_head.head_stamp < r_filter.from_at) IS NOT TRUE)
+            OR r_head.head_offset - r_head.log_start >= 1000 -- in a large partition, finding out would cost too much
+            -- An unfinished job that has been tried may have the error.
+            OR (r_filter.error IS NOT NULL AND queen._has_tried(r_cursor) AND (r_head.head_offset > r_cursor.committed
                 OR (SELECT true FROM queen.log_open_messages m
-                    WHERE m.partition_id = r_head.id AND m.consumer_group = p_group LIMIT 1))
+                    WHERE m.partition_id = r_head.id AND m.consumer_group = p_group LIMIT 1)))
+            -- A finished job is selected by the time of its end, so even an old message can match.
             OR (SELECT true FROM queen.log_dlq d WHERE d.partition_id = r_head.id LIMIT 1)
             OR (SELECT true FROM queen.log_cancellations x WHERE x.partition_id = r_head.id LIMIT 1)
             OR (SELECT true FROM queen.log_outcomes o
@@ -78,12 +82,13 @@ LANGUAGE sql STABLE AS $$
             SELECT d."offset" FROM queen.log_dlq d
             WHERE d.partition_id = r_head.id
               AND d."offset" <= CASE WHEN r_head.removed_frames > 0 THEN p_high ELSE least(p_high, r_head.log_start - 1) END
-            ORDER BY d."offset" DESC LIMIT 1) END),
+            ORDER BY d."offset" DESC LIMIT 1) END) AS at,
         newest_match.cost
-    FROM (SELECT) one
+    FROM (SELECT) one -- so that there is a row even without a segment
     LEFT JOIN LATERAL (
         SELECT CASE WHEN x.may_match THEN least(x.end_offset, p_high) END AS at, (x.n + least(x.bytes_so_far, 32768) / 500)::integer AS cost
         FROM (
+            -- A segment beyond the bounds is not read, and counts as a possible match.
             SELECT y.*, y.n > 32 OR y.bytes_so_far > 32768
                 OR (SELECT true FROM (SELECT unnest(y.payloads)) u (payload)
                     WHERE queen._payload_matches(r_filter, r_head.queue_id::text, u.payload) LIMIT 1) AS may_match
@@ -94,6 +99,7 @@ LANGUAGE sql STABLE AS $$
             ) y
             OFFSET 0
         ) x
+        -- Without a match, the oldest segment gives the row, so that the cost is reported.
         WHERE x.may_match OR x.base_offset = r_head.log_start LIMIT 1
     ) newest_match ON true
 $$;

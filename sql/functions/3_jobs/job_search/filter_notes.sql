@@ -2,6 +2,8 @@
  * Returns sentences that tell why a filter may have missed jobs. A filter is never interpreted more freely than it is
  * written, because the same one selects the jobs to cancel.
  *
+ * p_found tells whether the search has found any job.
+ *
  * Bounds:    one segment, and the tenant's queues if the filter names none.
  */
 CREATE OR REPLACE FUNCTION queen._filter_notes(r_filter queen._job_filter, p_found boolean) RETURNS text[]
@@ -9,6 +11,7 @@ LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_encrypted text := CASE WHEN queen._filters_payloads(r_filter) OR queen._reads_error_text(r_filter.error)
         THEN queen._encrypted_queue(r_filter) END;
+    -- The names of the members of match, down to a depth of 4.
     v_names jsonb := jsonb_path_query_array(r_filter.payload_match, 'strict $.**{0 to 4} ? (@.type() == "object").keyvalue().key');
     v_misses boolean := NOT p_found AND r_filter.payload_match IS NOT NULL;
     v_example text := CASE WHEN v_misses THEN queen._example_payload(r_filter) END;

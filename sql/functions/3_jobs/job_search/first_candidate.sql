@@ -3,6 +3,10 @@
  * it is -1. The result need not have such a state, but the offsets before it do not. Upward, p_states are all unfinished or
  * all finished.
  *
+ * A scan of the open messages stops at the first wanted one, or else at the last that it has read, which is then the candidate.
+ * lead(false, 1, true) is true only if no row follows. row_number and lead ignore the frame ROWS CURRENT ROW, which only spares the
+ * window a search for rows with an equal offset.
+ *
  * Bounds:    a few index lookups, or 20,000 open messages; examined is their number. As _first_canceling.
  */
 CREATE OR REPLACE FUNCTION queen._first_candidate(
@@ -20,6 +24,7 @@ LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_finished bigint := r_cursor.committed; -- no stored message above it and up to p_high is completed
 BEGIN
+    -- A segment without frames is a gap, whose messages are deleted, so pass over it.
     IF r_head.removed_frames > 0 AND 'completed' = ANY (p_states) THEN
         v_finished := coalesce((
             SELECT s.base_offset - 1 FROM queen._segment_at(r_head.id, least(p_high, r_cursor.committed)) s
@@ -29,12 +34,14 @@ BEGIN
         -- Downward, for unfinished jobs: above the cursor, or else among the open messages, unless a finished match comes first.
         IF p_high > coalesce(r_cursor.committed, -1)
             AND ('pending' = ANY (p_states) OR num_nonnulls(r_cursor.attempt_offset, r_cursor.retry_at, r_cursor.last_error) > 0) THEN
-            at := p_high;
-        ELSIF NOT p_states <@ '{pending,running,retrying}' THEN
+            at := p_high; -- it is above the cursor, where a job may be pending or have been tried
+        ELSIF NOT p_states <@ '{pending,running,retrying}' THEN -- finished states are wanted too
             at := (queen._first_candidate(ARRAY(SELECT unnest(p_states) INTERSECT SELECT unnest('{dead_letter,canceled,completed}'::text[])),
                 r_head, r_cursor, p_low, p_high, p_direction, p_now)).at;
         END IF;
+        -- If the cursor has open messages, one of them may be higher than that.
         IF r_cursor.next_due IS NOT NULL AND (at = p_high) IS NOT TRUE THEN
+            -- m has at most one row. The aggregates return one even without it, so that at keeps its value.
             SELECT greatest(at, max(m."offset")), max(m.n) INTO at, examined
             FROM (
                 SELECT * FROM (
@@ -71,6 +78,7 @@ BEGIN
         -- Upward, for finished jobs.
         at := queen._first_finished(p_states, r_head, r_cursor, p_low, p_high);
     ELSIF 'completed' = ANY (p_states) AND p_high BETWEEN r_head.log_start AND v_finished THEN
+        -- Downward, where p_high itself may be completed.
         at := p_high;
     ELSE
         -- Downward, for finished jobs: the highest offset that any of the wanted states can have.
@@ -79,16 +87,18 @@ BEGIN
             CASE WHEN 'dead_letter' = ANY (p_states) THEN (
                 SELECT d."offset" FROM queen.log_dlq d WHERE d.partition_id = r_head.id AND d."offset" <= p_high
                 ORDER BY d."offset" DESC LIMIT 1) END,
+            -- A job is canceled by an old seek (sought_past), or by a row of log_cancellations.
             CASE WHEN 'canceled' = ANY (p_states) THEN greatest(upper(r_cursor.sought_past * queen._offsets(p_low, p_high)) - 1, (
                 SELECT x."offset" FROM queen.log_cancellations x WHERE x.partition_id = r_head.id AND x."offset" <= p_high
                 ORDER BY x."offset" DESC LIMIT 1)) END,
             -- The messages that a conflating group has replaced share the dead letter of a later one, and have only an outcome.
             CASE WHEN 'canceled' = ANY (p_states)
-                OR p_high < r_head.head_offset AND queen._conflates(r_head.queue_id, r_cursor.consumer_group) THEN (
+                OR (p_high < r_head.head_offset AND queen._conflates(r_head.queue_id, r_cursor.consumer_group)) THEN (
                 SELECT o."offset" FROM queen.log_outcomes o
                 WHERE o.partition_id = r_head.id AND o.consumer_group = r_cursor.consumer_group
                   AND o."offset" <= p_high AND o.state <> 'completed'
                 ORDER BY o."offset" DESC LIMIT 1) END,
+            -- An outcome is stored under its last offset, so one that is above p_high can still cover it.
             (SELECT p_high FROM queen._outcome_at(r_head.id, r_cursor.consumer_group, p_high) o
              WHERE r_cursor.committed > p_high AND o.state <> 'completed' AND o."offset" > p_high));
     END IF;
@@ -110,8 +120,9 @@ DECLARE
     v_stored bigint := greatest(p_low, r_head.log_start);
     v_first bigint;
 BEGIN
+    -- Each wanted state can lower v_first. Any stored message up to the cursor may be completed.
     IF 'completed' = ANY (p_states) THEN
-        IF r_head.removed_frames > 0 THEN
+        IF r_head.removed_frames > 0 THEN -- pass over a gap, which is a segment without frames
             v_stored := coalesce((SELECT s.end_offset + 1 FROM queen._segment_at(r_head.id, v_stored) s
                 WHERE s.frames = 0), v_stored);
         END IF;
@@ -132,7 +143,7 @@ BEGIN
     END IF;
     -- The messages that a conflating group has replaced share the dead letter of a later one, and have only an outcome.
     IF 'canceled' = ANY (p_states)
-        OR 'dead_letter' = ANY (p_states) AND v_first > p_low AND queen._conflates(r_head.queue_id, r_cursor.consumer_group) THEN
+        OR ('dead_letter' = ANY (p_states) AND v_first > p_low AND queen._conflates(r_head.queue_id, r_cursor.consumer_group)) THEN
         v_first := least(v_first, (
             SELECT greatest(p_low, coalesce(o.first_offset, o."offset")) FROM queen.log_outcomes o
             WHERE o.partition_id = r_head.id AND o.consumer_group = r_cursor.consumer_group
@@ -143,6 +154,7 @@ BEGIN
 END $$;
 
 -- Does what _first_candidate does upward, for an export, whose states can be of both kinds.
+-- p_left has the offsets that are left to examine.
 CREATE OR REPLACE FUNCTION queen._first_to_export(
     r_filter queen._job_filter, p_states text[], r_head queen.partition_head, r_cursor queen.log_consumers, p_left int8multirange,
     OUT at bigint, OUT examined integer
@@ -154,6 +166,7 @@ BEGIN
     at := queen._first_finished(p_states, r_head, r_cursor, lower(p_left), upper(p_left) - 1);
     at := CASE WHEN at < upper(p_left) THEN at END;
     examined := 0;
+    -- An unfinished candidate matters only below the finished one. If at is NULL, this range has no bounds.
     p_left := p_left * int8multirange(int8range(NULL, at));
     IF v_unfinished <> '{}' AND NOT isempty(p_left) THEN
         SELECT least(_first_to_export.at, u.at), u.examined INTO at, examined

@@ -1,6 +1,8 @@
 -- The cursors with which a list or an action continues at a position of _select_jobs.
 
 -- Encodes a position of _select_jobs, or returns NULL for none. The steps of an action also pass on when it began.
+-- p_list names the list, so that no other accepts the cursor. Its rank is the phase, its name the queue, and its subname the JSON array
+-- [group, partition or timer key, offset, p_before].
 CREATE OR REPLACE FUNCTION queen._job_cursor(p_list text, r_position queen._job_run, p_before timestamptz) RETURNS text
 LANGUAGE sql STABLE AS $$
     SELECT CASE WHEN r_position.phase IS NOT NULL THEN queen._page_cursor(p_list, r_position.phase, r_position.queue,

@@ -21,6 +21,7 @@ END $$;
 -- Returns the key of the jobs in a partition, or NULL. It is the inverse of _key_partition.
 CREATE OR REPLACE FUNCTION queen._job_key(p_partition text) RETURNS text
 LANGUAGE sql STABLE AS $$
+    -- A key that looks like Default or Default-3 is stored with the prefix regent-key:, which has 11 characters.
     SELECT CASE WHEN p_partition = queen._key_partition(substr(p_partition, 12)) THEN substr(p_partition, 12)
         WHEN NOT queen._is_default_or_spread(p_partition) THEN p_partition END
 $$;
@@ -28,6 +29,7 @@ $$;
 -- Returns the priority of a job. A timer or an arrival has it in its headers, and a message in the name of its partition.
 CREATE OR REPLACE FUNCTION queen._job_priority(p_partition text, p_timer_headers text) RETURNS text
 LANGUAGE sql STABLE AS $$
+    -- The numbers of the partitions begin at 0 for normal, 3000 for high and 6000 for low priority, so the quotient selects the word.
     SELECT ('{normal,high,low}'::text[])[1 + CASE WHEN p_partition = 'Default' THEN queen._priority_base(p_timer_headers)
         WHEN queen._is_default_or_spread(p_partition) AND p_partition ~ 'high|low' THEN queen._number_of(p_partition) ELSE 0 END / 3000]
 $$;

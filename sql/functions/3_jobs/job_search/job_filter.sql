@@ -5,6 +5,8 @@
  * A strict filter has the meanings of the view jobs: retrying leaves out the postponed jobs, and only tasks are searched unless
  * it names a queue. A condition that cannot be applied is an error instead of a note. The procedures and the clients use it.
  *
+ * A signature selects the errors that have one cause (see _has_cause). payload_filter.sql describes match and parameters.
+ *
  * Raises:    QN400 naming the member; QN404 for an unknown queue, unless a strict filter names a task, which may have no job yet.
  */
 CREATE OR REPLACE FUNCTION queen._parse_job_filter(p_tenant_id uuid, p_filter jsonb, p_states text[]) RETURNS queen._job_filter
@@ -26,7 +28,7 @@ BEGIN
                 array_to_string(c_members, ', ')), 'p_filter');
         ELSIF r_member.key = ANY (c_flags) AND r_member.type <> 'boolean' THEN
             PERFORM queen._raise('QN400', r_member.key || ' must be true or false', r_member.key);
-        ELSIF r_member.key <> ALL (c_flags || '{match,parameters}') AND r_member.type <> 'string'
+        ELSIF (r_member.key <> ALL (c_flags || '{match,parameters}') AND r_member.type <> 'string') -- all others are strings
             OR r_member.value IN ('null', '""') THEN
             PERFORM queen._raise('QN400',
                 r_member.key || CASE WHEN r_member.value IN ('null', '""') THEN ' must not be empty' ELSE ' must be a string' END,
@@ -44,7 +46,7 @@ BEGIN
     r_filter.includes_caught := p_filter @> '{"includeCaught": true}';
     r_filter.from_step := p_filter ->> 'fromStep';
     r_filter.spares_hooks := false;
-    r_filter.only_tasks := p_filter ? 'kind' OR r_filter.is_strict AND NOT p_filter ?| '{queue,task}';
+    r_filter.only_tasks := p_filter ? 'kind' OR (r_filter.is_strict AND NOT p_filter ?| '{queue,task}');
     r_filter.queue := p_filter ->> 'queue';
     r_filter.consumer_group := p_filter ->> 'consumerGroup';
     r_filter.partition := p_filter ->> 'partition';
@@ -71,6 +73,7 @@ BEGIN
     r_filter.postponed := CASE
         WHEN p_filter -> 'excludePostponed' = 'true' THEN false
         WHEN 'postponed' = ANY (r_filter.states) THEN CASE WHEN 'retrying' <> ALL (r_filter.states) THEN true END
+        -- A strict filter that names retrying, or that of a retry, means only the jobs that have failed.
         WHEN r_filter.is_strict AND (p_filter ? 'state' OR p_states = '{retrying}') THEN false END;
 
     -- Check the combinations. p_states tells the action: only dead letters for a redrive, and only completed jobs for a rerun.
@@ -87,8 +90,10 @@ BEGIN
     ELSIF 'postponed' = ANY (r_filter.states) AND NOT r_filter.postponed THEN
         PERFORM queen._raise('QN400', 'excludePostponed cannot be combined with the state postponed', 'excludePostponed');
     END IF;
+    -- The search knows postponed jobs as retrying ones, and r_filter.postponed tells them apart.
     r_filter.states := ARRAY(SELECT DISTINCT unnest(array_replace(r_filter.states, 'postponed', 'retrying')));
     IF r_filter.states = '{}' OR NOT r_filter.states <@ p_states THEN
+        -- For example: state must be retrying or postponed.
         PERFORM queen._raise('QN400', 'state must be ' || regexp_replace(
             replace(array_to_string(p_states, ', '), 'retrying', 'retrying, postponed'), ', ([a-z_]+)$', E' or \\1')
             || CASE WHEN r_filter.is_strict THEN ', not ' || to_json(left(p_filter ->> 'state', 100)) ELSE '' END, 'state');
@@ -96,9 +101,10 @@ BEGIN
         AND NOT queen._has_queue_or_timers(p_tenant_id, r_filter.queue) THEN
         PERFORM queen._raise('QN404', 'Queue not found');
     ELSIF r_filter.queue IS NULL AND queen._has_queue_or_timers(p_tenant_id, p_filter ->> 'task') THEN
+        -- The task has a queue of its own name.
         r_filter.queue := p_filter ->> 'task';
     END IF;
-    IF r_filter.payload_match IS NOT NULL THEN
+    IF r_filter.payload_match IS NOT NULL THEN -- the filter's own parameters override those of the definitions
         r_filter.parameters :=
             nullif(coalesce(queen._defined_parameters(r_filter), '{}') || coalesce(r_filter.parameters, '{}'), '{}');
     END IF;
@@ -150,6 +156,7 @@ $$;
 -- Applies a filter to a timer of a queue that it includes. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._timer_matches(r_filter queen._job_filter, r_timer queen.log_timers) RETURNS boolean
 LANGUAGE sql IMMUTABLE AS $$
+    -- The timer is neither in another partition nor outside the times. A condition that is not set gives NULL.
     SELECT (r_timer.partition <> r_filter.partition OR r_timer.updated_at < r_filter.from_at
         OR r_timer.updated_at >= least(r_filter.to_at, r_filter.arrived_before)) IS NOT TRUE
         AND (r_filter.error IS NULL OR strpos(r_timer.last_error, r_filter.error) > 0) IS TRUE

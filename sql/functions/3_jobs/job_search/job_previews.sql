@@ -15,13 +15,15 @@ DECLARE
     r_left record;
 BEGIN
     SELECT 0, 0, 0 INTO unaffected, caught, children;
-    IF p_action = 'retry' THEN
+    IF p_action = 'retry' THEN -- it changes only the jobs that are in a back-off
         unaffected := (SELECT coalesce(sum(u.jobs - queen._count_backing_off(u, r_filter.as_of)), 0) FROM unnest(p_runs) u);
     ELSIF p_action = 'redrive' THEN
+        -- A dead letter can be left only in a rewind, or if it is a child or may have a journal.
         v_ids := ARRAY(
             SELECT d.id FROM unnest(p_runs) u CROSS JOIN LATERAL queen._letters_of_run(r_filter, u) d
             WHERE r_filter.from_step IS NOT NULL OR strpos(d.headers, 'regent-parent') > 0
                OR (SELECT q.has_journals FROM queen.queues q WHERE q.id = u.queue_id));
+        -- unrewound counts those that lack the step, or would only fail again; see dlq/needs_rewind.sql.
         r_counts := queen._count_left(v_ids, r_filter.from_step);
         caught := CASE WHEN r_filter.includes_caught THEN 0 ELSE r_counts.caught END;
         unaffected := r_counts.unrewound + caught;
@@ -30,11 +32,12 @@ BEGIN
         END IF;
     ELSIF p_action = 'rerun' THEN -- under one run for each key, only a key's newest job runs again
         unaffected := (
+            -- All jobs of the run, less one if it includes the head.
             SELECT coalesce(sum(u.jobs - (SELECT h.head_offset <@ u.offsets FROM queen.partition_head h
                 WHERE h.id = u.partition_id)::integer), 0)
             FROM unnest(p_runs) u WHERE queen._job_key(u.name) IS NOT NULL AND queen._conflates(u.queue_id, u.consumer_group));
-    ELSE
-        -- A loop, because it changes elements of an array.
+    ELSE -- cancel
+        -- Take out the dead letters that cannot be canceled, so that their children do not count. A loop, because it changes an array.
         FOR r_left IN
             SELECT l.run, count(*) AS jobs, range_agg(queen._just(l.at)) AS offsets
             FROM queen._letters_to_cancel(r_filter, p_runs) l WHERE NOT l.is_cancelable GROUP BY l.run
@@ -67,8 +70,9 @@ CREATE OR REPLACE FUNCTION queen._count_backing_off(r_run queen._job_run, p_now 
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     IF (SELECT q.has_journals FROM queen.queues q WHERE q.id = r_run.queue_id) THEN
-        r_run.offsets := r_run.offsets - queen._suspended_offsets(r_run, p_now);
+        r_run.offsets := r_run.offsets - queen._suspended_offsets(r_run, p_now); -- a retry does not end the wait of a job with steps
     END IF;
+    -- A back-off is in an open message without a lease, or in the cursor for the jobs above it.
     RETURN (
         SELECT count(*) FROM queen.log_open_messages m
         WHERE m.partition_id = r_run.partition_id AND m.consumer_group = r_run.consumer_group AND m."offset" >= lower(r_run.offsets)
@@ -96,6 +100,7 @@ BEGIN
             WHERE x.partition_id = u.partition_id AND x."offset" >= lower(u.offsets) AND x."offset" < upper(u.offsets)
               AND x."offset" <@ u.offsets
             UNION ALL
+            -- A redriven job has its spawns under its first message.
             SELECT x.spawn FROM queen.log_redrives d, queen._journal_of(d.partition_id, d."offset") k, LATERAL (
                 SELECT y FROM queen.job_spawns y WHERE y.partition_id = k.partition_id AND y."offset" = k."offset" OFFSET 0) x (spawn)
             WHERE d.partition_id = u.partition_id AND d."offset" >= lower(u.offsets) AND d."offset" < upper(u.offsets)

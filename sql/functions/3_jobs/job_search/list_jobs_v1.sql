@@ -24,12 +24,12 @@ DECLARE
     r_position queen._job_run := queen._job_position(v_phase, p_queue, v_group);
     v_runs queen._job_run[];
 BEGIN
-    PERFORM queen._jobs_queue(p_queue, v_group, p_tenant_id);
+    PERFORM queen._jobs_queue(p_queue, v_group, p_tenant_id); -- only validates the arguments
     IF (p_state IN ('pending', 'running', 'retrying', 'dead_letter', 'canceled', 'completed')) IS NOT TRUE THEN
         PERFORM queen._raise('QN400', 'state must be pending, running, retrying, dead_letter, canceled or completed', 'state');
     END IF;
     r_after := queen._parse_page(p_state, ARRAY[p_state], p_limit, p_after);
-    r_position.name := coalesce(r_after.name, '');
+    r_position.name := coalesce(r_after.name, ''); -- the cursor has a partition and an offset
     r_position.at := r_after.rank;
     r_filter := queen._parse_job_filter(queen._tenant(p_tenant_id), '{}', ARRAY[p_state]);
     r_filter.queue := p_queue;
@@ -41,6 +41,7 @@ BEGIN
         'jobs', ARRAY(
             SELECT listed.job FROM unnest(v_runs) u
             CROSS JOIN LATERAL (
+                -- A run without a partition consists of arrivals.
                 SELECT a.position, queen._listed_arrival(p_queue, a, v_group) FROM queen._arrivals_at(u.queue_id, u.offsets) a
                 WHERE u.partition_id IS NULL
                 UNION ALL
@@ -49,7 +50,8 @@ BEGIN
                 CROSS JOIN LATERAL queen._each_offset(u.offsets) o
                 CROSS JOIN LATERAL queen._listed_job(p_queue, p.part, o.at, v_group, r_filter.as_of) l (job)) listed (at, job)
             ORDER BY queen._sorted_name(u.name, CASE WHEN u.partition_id IS NULL THEN listed.job ->> 'partition' END) COLLATE "C",
-                CASE WHEN v_phase = 3 THEN -listed.at ELSE listed.at END),
+                CASE WHEN v_phase = 3 THEN -listed.at ELSE listed.at END), -- finished jobs are listed newest first
+        -- A last row without a state is the position of the next page.
         'next', CASE WHEN r_position.state IS NULL AND r_position.name IS NOT NULL THEN queen._page_cursor(p_state, r_position.at, r_position.name, '') END);
 END $$;
 COMMENT ON FUNCTION queen.list_jobs_v1(text, text, text, text, integer, text, uuid) IS

@@ -7,6 +7,8 @@ CREATE OR REPLACE FUNCTION queen._found_jobs(r_filter queen._job_filter, p_queue
     p_state text, p_offsets int8multirange)
 RETURNS TABLE (at bigint, job jsonb)
 LANGUAGE sql STABLE AS $$
+    -- Remove the member postponed unless it is true; removing '' changes nothing. Then add the whole payload if it is wanted, what a
+    -- postponed job waits for, and the summary of the payload.
     SELECT j.at, j.job::jsonb - CASE WHEN j.job ->> 'postponed' = 'true' THEN '' ELSE 'postponed' END
         || CASE WHEN r_filter.returns_payloads THEN jsonb_build_object('payload', j.payload,
             'headers', coalesce(j.headers, queen._job_headers(p_partition_id, p_group, p_state, j.at))) ELSE '{}' END
@@ -16,6 +18,7 @@ LANGUAGE sql STABLE AS $$
         || queen._payload_summary(p_queue, j.payload,
             (SELECT queen._records_completions(q.id) FROM queen._named_queue(r_filter.tenant_id, p_queue) q))
     FROM (
+        -- At most one branch applies: a timer, arrivals (which have no partition), or stored messages.
         SELECT NULL::bigint AS at, queen._listed_timer(t) AS job, t.payload, t.headers FROM queen.log_timers t
         WHERE p_state = 'scheduled' AND t.tenant_id = r_filter.tenant_id AND t.queue = p_queue AND t.timer_key = p_timer_key
         UNION ALL
@@ -23,7 +26,7 @@ LANGUAGE sql STABLE AS $$
         FROM queen._named_queue(r_filter.tenant_id, p_queue) q, queen._arrivals_at(q.id, p_offsets) a
         WHERE p_partition_id IS NULL AND p_state <> 'scheduled'
         UNION ALL
-        SELECT m.at, l.job, m.payload, NULL
+        SELECT m.at, l.job, m.payload, NULL AS headers
         FROM queen.log_partitions p, queen._job_payloads(p.id, p.log_start, p_group, p_state, p_offsets) m,
             queen._listed_job(p_queue, p, m.at, p_group, r_filter.as_of) l (job)
         WHERE p.id = p_partition_id AND p_state IS NOT NULL
@@ -43,19 +46,20 @@ LANGUAGE plpgsql STABLE AS $$
 DECLARE
     r_segment record;
     r_status queen.job_row_v2 := queen._message_status(r_part, p_offset, p_group, p_now);
-    v_end timestamptz := CASE WHEN r_status.state IN ('running', 'canceling') THEN p_now
+    v_end timestamptz := CASE WHEN r_status.state IN ('running', 'canceling') THEN p_now -- the end of durationMs
         WHEN r_status.state <> 'canceled' THEN r_status.finished_at END;
     v_is_postponed boolean := false;
 BEGIN
     SELECT s.created_at, s.only_group INTO r_segment FROM queen._segment_at(r_part.id, p_offset) s
     WHERE p_offset >= r_part.log_start;
-    -- The status may name the newer dead letter of a message that has replaced this one.
+    -- Take the id from this offset's own dead letter or message, because the status may name the newer dead letter of a message
+    -- that has replaced this one.
     r_status.transaction_id := coalesce((
         SELECT d.transaction_id FROM queen.log_dlq d
         WHERE d.partition_id = r_part.id AND d."offset" = p_offset AND d.consumer_group = p_group
           AND r_status.dead_letter_id IS NOT NULL LIMIT 1),
         CASE WHEN (r_segment.only_group <> p_group) IS NOT TRUE THEN queen._id_at(r_part.id, r_part.log_start, p_offset) END);
-    IF (r_status.transaction_id <> '') IS NOT TRUE THEN
+    IF (r_status.transaction_id <> '') IS NOT TRUE THEN -- the message is removed, or is for another group
         RETURN;
     ELSIF r_status.state = 'retrying' THEN
         SELECT queen._is_postponed(c.retry_at, c.lease_acquired_at, c.last_error_at, p_now) INTO v_is_postponed

@@ -18,6 +18,7 @@ DECLARE
     v_totals json;
     v_next text;
 BEGIN
+    -- For a whole task without further conditions, leave the finished states to count_jobs_v1, unless that has given up before.
     IF r_from.phase < 3 AND num_nonnulls(r_filter.partition, r_filter.consumer_group, r_filter.error,
         r_filter.from_at, r_filter.to_at) = 0 AND NOT r_filter.reads_payloads
        AND EXISTS (SELECT FROM queen._named_queue(r_filter.tenant_id, r_filter.queue) q
@@ -27,7 +28,7 @@ BEGIN
     END IF;
     r_filter.purpose := 'list';
     r_filter.budget := 500000;
-    r_filter.max_jobs := 100000000;
+    r_filter.max_jobs := 100000000; -- no limit; the budget ends the search
     SELECT coalesce(jsonb_object_agg(g.state, g.jobs - g.postponed) FILTER (WHERE g.state IS NOT NULL), '{}')
         || jsonb_build_object('postponed', coalesce(sum(g.postponed), 0)), min(g.next)
     INTO v_counts, v_next
@@ -35,11 +36,12 @@ BEGIN
         SELECT s.state, sum(s.jobs) AS jobs, sum(queen._count_postponed(r_filter, s)) AS postponed,
             min(queen._job_cursor('counts', s, p_before => NULL)) FILTER (WHERE s.state IS NULL) AS next
         FROM queen._select_jobs(r_filter, r_from) s GROUP BY s.state) g;
-    IF v_totaled IS NOT NULL AND v_next IS NULL THEN
+    IF v_totaled IS NOT NULL AND v_next IS NULL THEN -- on the last page
         v_totals := queen.count_jobs_v1(r_filter.queue, p_group => NULL, p_tenant_id => p_tenant_id, p_max_partitions => 10000);
         IF v_totals -> 'partial' IS NULL THEN
             v_counts := v_counts || (SELECT jsonb_object_agg(s, v_totals -> s) FROM unnest(v_totaled) s);
         ELSE
+            -- The task has too many partitions for that, so further pages walk through its finished jobs (phase 3).
             v_next := queen._job_cursor('counts', queen._job_position(3, '', p_group => NULL), p_before => NULL);
         END IF;
     END IF;

@@ -14,6 +14,7 @@ LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
+    -- For example, 1785402000000000_WyJk... has that time, and after the underscore the cursor of the search.
     v_cursor text[] := regexp_match(p_after, '^([0-9]{1,16})_(.+)$');
     v_began bigint := coalesce(v_cursor[1]::bigint, (extract(epoch FROM clock_timestamp()) * 1000000)::bigint);
     v_to timestamptz := least(queen._filter_time(p_filter, 'to'), timestamptz 'epoch' + v_began * interval '1 microsecond');
@@ -43,6 +44,7 @@ CREATE OR REPLACE FUNCTION queen._export_messages(
 )
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
+    -- -1 means that there is no such bound.
     v_first bigint := nullif((p_filter ->> 'firstOffset')::bigint, -1);
     v_last bigint := nullif((p_filter ->> 'lastOffset')::bigint, -1);
     v_page json := queen.log_search_messages_v1(
@@ -55,7 +57,7 @@ BEGIN
     records := ARRAY(
         SELECT m.message FROM json_array_elements(v_page -> 'messages') m (message)
         WHERE v_last IS NULL OR (m.message ->> 'offset')::bigint <= v_last);
-    IF cardinality(records) = json_array_length(v_page -> 'messages') THEN
+    IF cardinality(records) = json_array_length(v_page -> 'messages') THEN -- otherwise the page has passed lastOffset
         next := v_page ->> 'next';
     END IF;
 END $$;
@@ -70,6 +72,7 @@ DECLARE
     r_filter queen._dead_letter_filter := queen._letter_filter(p_tenant_id, p_filter ->> 'queue', p_filter ->> 'consumerGroup',
         p_filter ->> 'partition', p_filter ->> 'transactionId', p_filter ->> 'error', queen._filter_time(p_filter, 'from'), p_to,
         p_filter ->> 'signature');
+    -- The name of this cursor is the time of the previous dead letter, and its subname the id.
     r_after record := queen._parse_page('dlq', '{dlq}', 1, p_after);
     v_bytes bigint := 0;
     v_record json;
@@ -128,7 +131,7 @@ BEGIN
         FROM unnest(v_runs) u, queen._found_jobs(r_filter, u.queue, u.consumer_group, u.partition_id, u.name, u.state, u.offsets) j
         ORDER BY u.phase, u.queue COLLATE "C", u.consumer_group COLLATE "C",
             queen._sorted_name(u.name, j.job ->> 'partition') COLLATE "C", j.at);
-    IF v_runs[cardinality(v_runs)].state IS NULL THEN
+    IF v_runs[cardinality(v_runs)].state IS NULL THEN -- the last row is a position, so more may follow
         next := queen._job_cursor('job export', v_runs[cardinality(v_runs)], p_before => NULL);
     END IF;
 END $$;
@@ -147,7 +150,7 @@ BEGIN
     IF FOUND THEN
         v_key := r_letter.key;
     ELSIF p_job ->> 'state' = 'scheduled' THEN
-        v_key := queen._message_key(v_headers);
+        v_key := queen._message_key(v_headers); -- a timer has the key of its message among its headers
         v_headers := queen._fired_headers(v_headers);
     ELSE
         SELECT s.keys[queen._frame_position(s, v_offset)] INTO v_key

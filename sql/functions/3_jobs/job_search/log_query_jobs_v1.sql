@@ -15,7 +15,7 @@ DECLARE
     r_filter queen._job_filter;
     v_page json;
 BEGIN
-    PERFORM queen._parse_page('newest', '{newest}', p_limit, p_after => NULL);
+    PERFORM queen._parse_page('newest', '{newest}', p_limit, p_after => NULL); -- only validates the limit
     r_filter := queen._parse_query(p_tenant_id, p_filter);
     v_page := queen._newest_jobs(r_filter, least(p_limit, 200), p_after);
     RETURN json_build_object('next', v_page -> 'next',
@@ -45,7 +45,8 @@ DECLARE
     v_group text := p_job ->> 'consumerGroup';
     r_status queen.job_row_v2;
 BEGIN
-    -- The status is needed only for an output or progress, which most jobs lack. Some have those of another message.
+    -- The status is needed only for an output or progress, which most jobs lack, so look for their keys first.
+    -- That does not suffice for the first cases, in which the job can have those of another message.
     IF v_partition_id IS NOT NULL AND (p_job ->> 'state' IN ('dead_letter', 'unknown') OR p_job ->> 'replacedBy' IS NOT NULL
         OR queen._job_value(p_tenant_id, VARIADIC queen._output_keys(v_partition_id, v_offset, v_group)
             || queen._progress_key(v_partition_id, v_offset, v_group)) IS NOT NULL) THEN

@@ -11,6 +11,9 @@
 --   letters     the dead letters of a queue whose messages are deleted                  after all stored jobs
 --   rest        the marks that _merge_marks has dropped; the page ends here             that of the first
 
+-- A position is (is_stored, stamp, id, at), and the list is in descending order of it. r_start is the position at which the page
+-- begins. For example, the message at offset 7 of partition P, stored at 09:00, has the position (true, 09:00, P, 7).
+
 -- Returns the id that sorts after all others.
 CREATE OR REPLACE FUNCTION queen._highest_id() RETURNS uuid
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
@@ -46,11 +49,13 @@ DECLARE
     c_max_marks CONSTANT integer := 5000;
 BEGIN
     RETURN ARRAY(
+        -- The last mark that is kept becomes the kind rest, and stands for the dropped ones too.
         SELECT CASE WHEN x.beyond = c_max_marks THEN queen._mark(x.mark, 'rest', (x.mark).stamp, (x.mark).id, (x.mark).at) ELSE x.mark END
         FROM (
+            -- jobs and beyond are running counts, from the top of the list down to this mark.
             SELECT u AS mark, count(*) FILTER (WHERE u.kind = 'job') OVER w AS jobs,
                 count(*) FILTER (WHERE queen._is_beyond(u, r_start)) OVER w AS beyond
-            FROM unnest(p_marks) u WHERE u.kind <> 'job' OR u <= r_start
+            FROM unnest(p_marks) u WHERE u.kind <> 'job' OR u <= r_start -- a job above r_start was on an earlier page
             -- The first columns repeat the order of u, and are far faster to compare.
             WINDOW w AS (ORDER BY u.is_stored DESC, u.stamp DESC, u.id DESC, u DESC ROWS UNBOUNDED PRECEDING)) x
         WHERE x.jobs <= p_max_jobs AND x.beyond <= c_max_marks);
@@ -80,27 +85,30 @@ BEGIN
     FOR r_queue IN
         SELECT * FROM queen.queues x
         WHERE x.tenant_id = r_filter.tenant_id AND x.deleted_at IS NULL AND x.name >= coalesce(r_filter.queue, '')
-          AND r_filter.states <> '{scheduled}' ORDER BY x.name
+          AND r_filter.states <> '{scheduled}' ORDER BY x.name -- timers alone need no queue
     LOOP
-        EXIT WHEN r_queue.name <> r_filter.queue;
+        EXIT WHEN r_queue.name <> r_filter.queue; -- never if the filter names no queue
         FOREACH v_group IN ARRAY queen._job_groups(r_filter, r_queue) LOOP
             r_mark.queue := r_queue.name;
             r_mark.queue_id := r_queue.id;
             r_mark.consumer_group := v_group;
             r_mark.is_stored := false;
-            r_mark.batch := 0;
+            r_mark.batch := 0; -- so the expansions below only find where each sequence begins
+            -- The dead letters whose messages are deleted. They come last, so they all remain while the page begins at a stored job.
             IF 'dead_letter' = ANY (r_filter.states) THEN
                 v_marks := v_marks || (queen._expand_letters(r_filter,
                     queen._mark(r_mark, 'letters', CASE WHEN r_start.is_stored THEN 'infinity' ELSE r_start.stamp END,
                         r_start.id, 0))).marks;
             END IF;
-            CONTINUE WHEN NOT r_start.is_stored;
+            CONTINUE WHEN NOT r_start.is_stored; -- earlier pages have had all stored jobs
             r_mark.is_stored := true;
+            -- The arrivals have the time and id at which the first page begins, so they remain only while r_start has those.
             IF (r_start.stamp, r_start.id) = (coalesce(r_filter.to_at, 'infinity'), queen._highest_id())
                 AND r_filter.states && '{pending,canceled}' THEN
                 v_marks := v_marks || (queen._expand_arrivals(r_filter,
                     queen._mark(r_mark, 'arrivals', r_start.stamp, r_start.id, r_start.at))).marks;
             END IF;
+            -- The stored messages.
             v_ids := queen._likely_partitions(r_filter, r_queue.id, v_group);
             IF v_ids IS NULL THEN -- any partition can match, so one mark stands for all settled ones
                 v_ids := (v_unsettled ->> r_queue.id::text)::uuid[];
@@ -126,6 +134,7 @@ BEGIN
         IF queen._includes_timers(r_filter, r_mark.queue) THEN
             v_marks := v_marks || (queen._expand_timers(r_filter, r_mark)).marks;
         END IF;
+        -- Go on to the next queue that has timers, unless the filter names one.
         r_mark.queue := (
             SELECT t.queue FROM queen.log_timers t
             WHERE r_filter.queue IS NULL AND t.tenant_id = r_filter.tenant_id AND t.queue > r_mark.queue ORDER BY t.queue LIMIT 1);
@@ -148,25 +157,28 @@ BEGIN
     IF r_filter.partition IS NOT NULL THEN
         RETURN ARRAY(SELECT p.id FROM queen._named_partition(p_queue_id, r_filter.partition) p);
     ELSIF r_filter.states && '{completed,canceled}' OR NOT queen._has_ranges(p_queue_id) THEN
-        RETURN NULL;
+        RETURN NULL; -- any partition can have such jobs, or the queue is too small to have ranges
     ELSIF r_filter.states = '{dead_letter}' THEN
         v_ids := ARRAY(SELECT d.partition_id FROM queen._letters_before(p_queue_id, 'infinity', queen._highest_id(), c_many) d);
     ELSIF 'dead_letter' = ANY (r_filter.states) OR (queen._stored_subscription(p_queue_id, p_group)).id IS NULL
         OR EXISTS (SELECT FROM queen._too_large_to_scan(p_queue_id)) THEN
-        RETURN NULL;
+        RETURN NULL; -- the searches below find only the unfinished jobs of a subscribed group, in ranges that can be scanned
     ELSIF r_filter.states = '{running}' THEN
         v_ids := ARRAY(SELECT c.id FROM queen._running_partitions(p_queue_id, p_group, r_filter.as_of) c LIMIT c_many);
     ELSE
         v_ids := ARRAY(
             SELECT p.id FROM queen._scanned_ranges(p_queue_id, p_group) r CROSS JOIN LATERAL (
+                -- The partitions that may have a running or retrying job.
                 SELECT c.partition_id FROM queen.log_consumers c
                 WHERE c.partition_id >= r.first_id AND c.partition_id < r.next_id AND c.consumer_group = p_group AND queen._has_tried(c)
                 UNION ALL
+                -- Those that have a message above the cursor.
                 SELECT h.id FROM queen._range_partitions(p_queue_id, r.first_id, r.next_id) h
                 WHERE 'pending' = ANY (r_filter.states) AND h.head_offset >= greatest(h.log_start, (
                     SELECT c.committed + 1 FROM queen.log_consumers c WHERE c.partition_id = h.id AND c.consumer_group = p_group))
                 OFFSET 0) p (id)
             UNION ALL
+            -- Those with a canceling job, which is listed as running.
             SELECT x.partition_id FROM queen.log_cancellations x
             WHERE 'running' = ANY (r_filter.states) AND x.queue_id = p_queue_id AND x.mode = 'deferred'
             LIMIT c_many);
@@ -188,8 +200,8 @@ BEGIN
     SELECT array_agg(queen._mark(r_mark, 'messages',
             CASE WHEN candidate.at = head.head_offset AND head.head_stamp < r_start.stamp THEN head.head_stamp
                 ELSE (SELECT s.created_at FROM queen._segment_at(head.id, candidate.at) s) END,
-            head.id, candidate.at)) FILTER (WHERE candidate.at >= head.log_start),
-        3 * count(*) + coalesce(sum(candidate.cost), 0)
+            head.id, candidate.at)) FILTER (WHERE candidate.at >= head.log_start) AS marks,
+        3 * count(*) + coalesce(sum(candidate.cost), 0) AS cost
     INTO r_expansion
     FROM unnest(p_ids) given (id)
     CROSS JOIN LATERAL (SELECT * FROM queen.partition_head x WHERE x.id = given.id OFFSET 0) head
@@ -197,11 +209,14 @@ BEGIN
         SELECT x FROM queen.log_consumers x
         WHERE x.partition_id = head.id AND x.consumer_group = r_mark.consumer_group OFFSET 0) reader (cursor) ON true
     LEFT JOIN LATERAL (
+        -- The last offset that is not above r_start. At exactly the time of r_start, that depends on the partition's id, and the added
+        -- microsecond includes that time. NULL if the partition cannot have a wanted state.
         SELECT least(CASE WHEN head.id = r_start.id THEN r_start.at END, t.at)
         FROM queen._last_stored_before(head, r_start.stamp + (head.id <= r_start.id)::integer * interval '1 microsecond') t
         WHERE head.queue_id = r_mark.queue_id AND (queen._may_have_state(r_filter.states, head, reader.cursor)
-            OR v_may_defer AND (SELECT true FROM queen._deferred_messages(head) LIMIT 1)) OFFSET 0) by_time (at) ON true
+            OR (v_may_defer AND (SELECT true FROM queen._deferred_messages(head) LIMIT 1))) OFFSET 0) by_time (at) ON true
     LEFT JOIN LATERAL (
+        -- Keep that offset if its usual state, on its side of the cursor, is wanted. Otherwise search downward (-1).
         SELECT CASE WHEN CASE WHEN by_time.at <= (reader.cursor).committed THEN 'completed' ELSE 'pending' END = ANY (r_filter.states)
             THEN by_time.at
             ELSE (queen._first_candidate(array_remove(r_filter.states, 'scheduled'), head, reader.cursor,
@@ -220,7 +235,7 @@ LANGUAGE sql STABLE AS $$
         WHEN r_head.head_offset - r_head.log_start < 64 THEN coalesce((
             SELECT s.end_offset FROM queen.log_segments s
             WHERE s.partition_id = r_head.id AND s.base_offset >= r_head.log_start AND s.created_at < p_at
-            ORDER BY s.base_offset DESC LIMIT 1), -1)
+            ORDER BY s.base_offset DESC LIMIT 1), -1) -- -1 is below any log start
         ELSE queen._offset_at_time(r_head.id, r_head.log_start, r_head.head_offset,
             r_head.oldest_live_at, r_head.head_stamp, p_at) - 1 END
 $$;

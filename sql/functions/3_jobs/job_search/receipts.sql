@@ -11,7 +11,7 @@
 CREATE OR REPLACE FUNCTION queen._bulk_step_id(p_action text, p_filter jsonb, p_after text, p_before timestamptz) RETURNS uuid
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    IF strpos(p_after, '.') > 0 THEN
+    IF strpos(p_after, '.') > 0 THEN -- the previous step had an id
         RETURN queen._hash_uuid(p_action || p_after);
     ELSIF p_after IS NULL AND p_filter ->> 'actionId' IS NOT NULL THEN
         RETURN queen._hash_uuid(p_action || (p_filter - '{from,to}'::text[])::text);
@@ -20,7 +20,7 @@ BEGIN
     ELSIF p_after IS NULL AND p_before <= clock_timestamp() THEN
         RETURN queen._hash_uuid(concat(p_action, p_filter, extract(epoch FROM p_before)));
     END IF;
-    RETURN gen_random_uuid();
+    RETURN gen_random_uuid(); -- this step of a rerun cannot be recognized, but the following ones can
 END $$;
 
 /*

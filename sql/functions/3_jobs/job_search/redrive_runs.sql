@@ -30,6 +30,7 @@ BEGIN
             SELECT queen._rewind_dead_letter(r_filter, r_queue, l.id, l.destination)
             FROM unnest(r_letters.ids, r_letters.destinations) l (id, destination));
     END IF;
+    -- The result gone means that another transaction has redriven or deleted the dead letter. The reason is the first error.
     SELECT count(*) FILTER (WHERE x.result = 'moved'), count(*) FILTER (WHERE x.result NOT IN ('moved', 'gone')),
         (array_remove(array_agg(x.error), NULL))[1]
     INTO r_changes.changed, r_changes.kept, r_changes.reason FROM unnest(v_results) x;
@@ -50,9 +51,10 @@ DECLARE
 BEGIN
     -- A loop, because it must stop at the first partition that is taken.
     FOREACH r_run IN ARRAY p_runs LOOP
+        -- A job without a key can go to another partition of its pool if its own is locked.
         v_destination := CASE WHEN starts_with(r_run.name, queen._spread_prefix('normal'))
             THEN queen._same_or_pooled(r_run.partition_id) ELSE r_run.partition_id END;
-        IF v_destinations = '{}' THEN
+        IF v_destinations = '{}' THEN -- the first
             PERFORM FROM queen.log_partitions p WHERE p.id = v_destination FOR NO KEY UPDATE;
         ELSE
             PERFORM FROM queen.log_partitions p WHERE p.id = v_destination FOR NO KEY UPDATE SKIP LOCKED;
@@ -72,7 +74,7 @@ LANGUAGE sql STABLE AS $$
         SELECT y.id, y.headers, y."offset", y.failed_at FROM queen.log_dlq y
         WHERE y.partition_id = r_run.partition_id AND y."offset" >= lower(r_run.offsets) AND y."offset" < upper(r_run.offsets)
           AND y."offset" <@ r_run.offsets AND y.consumer_group = r_run.consumer_group OFFSET 0) x
-    WHERE x.failed_at < r_filter.arrived_before
+    WHERE x.failed_at < r_filter.arrived_before -- one that has failed after the action began is left alone
     ORDER BY x."offset", x.failed_at DESC
 $$;
 
@@ -98,7 +100,7 @@ RETURNS queen.replay_row
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_letter queen.log_dlq := (SELECT x FROM queen.log_dlq x WHERE x.id = p_id);
-    -- The move forgets the marked entries, among which the chosen one can be.
+    -- This is read first, because the move deletes the entries whose failure has ended the job, and from_step can be one of them.
     v_forgotten queen.job_journal[] := queen._entries_to_rewind(r_letter, r_filter.from_step);
     r_status queen.job_row_v2;
     r_result queen.replay_row;

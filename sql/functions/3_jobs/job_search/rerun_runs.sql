@@ -2,6 +2,9 @@
  * Enqueues a new job for each completed job of runs, in the order of each partition. It has the same payload, key, unique key,
  * priority and headers, and the task's rules supply the rest. An encrypted payload and a hashed key are copied as they are stored.
  *
+ * With one_run_per, the group receives only the newest job of a key. So only a key's last message may run again, and no other may be
+ * stored between it and its copy.
+ *
  * Locks:     the unique keys of the new jobs, their timers, and then their partitions; see _store_jobs.
  * Raises:    55P03 if a key of one_run_per has got a newer job meanwhile.
  */
@@ -9,15 +12,16 @@ CREATE OR REPLACE FUNCTION queen._rerun_runs(r_filter queen._job_filter, p_runs 
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_queue queen.queues := (SELECT q FROM queen.queues q WHERE q.id = p_runs[1].queue_id);
-    -- A stored call keeps its form.
+    -- Without the rule parameters, the payload is stored in the form that it has.
     v_rules jsonb := coalesce(queen._job_rules(r_filter.tenant_id, r_queue.name), '{}') - 'parameters';
-    v_runs_latest boolean := queen._conflates(r_queue.id, p_runs[1].consumer_group);
+    v_runs_latest boolean := queen._conflates(r_queue.id, p_runs[1].consumer_group); -- the task has one_run_per
     r_changes queen._job_changes;
     r_jobs record;
     v_is_overtaken boolean;
 BEGIN
     PERFORM queen._require_push_unpaused();
     r_changes.runs := cardinality(p_runs);
+    -- Collect the jobs. One has a problem, and is kept, if it lacks something that the task's present rules require.
     SELECT array_agg(j.payload) FILTER (WHERE j.problem IS NULL) AS payloads,
         jsonb_agg(j.options) FILTER (WHERE j.problem IS NULL) AS options,
         array_agg(j.replaces) FILTER (WHERE j.problem IS NULL) AS replaced, count(j.problem) AS kept, min(j.problem) AS reason
@@ -27,7 +31,7 @@ BEGIN
             WHEN latest.replaces < head.head_offset THEN 'its task has one_run_per, and its key has a newer job'
             WHEN v_rules ? 'needsPartition' AND NOT rerun.options ? 'partition' THEN 'it is older than the key of its task'
             WHEN NOT rerun.options ? 'uniqueKey'
-                AND (v_rules ? 'needsUniqueKey' OR v_rules -> 'unique' = 'true' AND queen._is_envelope(message.payload))
+                AND (v_rules ? 'needsUniqueKey' OR (v_rules -> 'unique' = 'true' AND queen._is_envelope(message.payload)))
                 THEN 'it is older than the unique key of its task'
             WHEN r_queue.encryption_enabled AND NOT queen._is_envelope(message.payload)
                 THEN 'it is older than the encryption of its task' END AS problem
@@ -35,6 +39,7 @@ BEGIN
         CROSS JOIN LATERAL (SELECT * FROM queen.partition_head x WHERE x.id = run.partition_id OFFSET 0) head
         CROSS JOIN LATERAL queen._stored_messages(head.id, run.offsets * queen._offsets(head.log_start, head.head_offset)) message
         CROSS JOIN LATERAL (SELECT queen._rerun_options(run.name, message.headers) OFFSET 0) rerun (options)
+        -- With one_run_per, the offset of a job that has a key, and otherwise NULL.
         CROSS JOIN LATERAL (SELECT CASE WHEN v_runs_latest AND rerun.options ? 'partition' THEN message.at END) latest (replaces)
         ORDER BY run.ordinality, message.at
     ) j;
@@ -43,6 +48,7 @@ BEGIN
     IF r_jobs.payloads IS NULL THEN
         RETURN r_changes;
     END IF;
+    -- Enqueue them, and test that each such copy directly follows its original. j.item counts from 0. 5000 is the most jobs of a step.
     SELECT count(*) FILTER (WHERE NOT j.duplicate),
         bool_or(NOT j.duplicate AND (queen._parse_reference(j.reference))."offset" > r_jobs.replaced[j.item + 1] + 1)
     INTO r_changes.changed, v_is_overtaken
@@ -62,7 +68,8 @@ DECLARE
     r_job queen.job_row_v2 := queen._job_status(r_filter.tenant_id, p_reference, p_group => NULL);
     r_run queen._job_run;
 BEGIN
-    SELECT 3, r_job.queue, r_job.consumer_group, r_job.partition, h.queue_id, h.id, r_job.state, int8multirange(queen._just(r_job."offset")), 1
+    SELECT 3 AS phase, r_job.queue, r_job.consumer_group, r_job.partition, h.queue_id,
+        h.id, r_job.state, int8multirange(queen._just(r_job."offset")) AS offsets, 1 AS jobs
     INTO r_run.phase, r_run.queue, r_run.consumer_group, r_run.name, r_run.queue_id,
         r_run.partition_id, r_run.state, r_run.offsets, r_run.jobs
     FROM queen.partition_head h
@@ -86,6 +93,7 @@ RETURNS TABLE (at bigint, payload text, headers text)
 LANGUAGE sql STABLE AS $$
     SELECT coalesce(m.kept, m.counted), m.payload, m.headers
     FROM (
+        -- The functions advance together. A compacted segment lists its offsets (kept), and any other has consecutive ones.
         SELECT unnest(s.offsets) AS kept, generate_series(s.base_offset, s.base_offset + s.frames - 1) AS counted,
             unnest(s.payloads) AS payload, unnest(s.headers) AS headers
         FROM queen._segments_between(p_partition_id, lower(p_offsets), upper(p_offsets) - 1) s

@@ -18,7 +18,7 @@ DECLARE
         '{scheduled,pending,running,retrying,dead_letter,canceled,completed}');
     v_runs queen._job_run[];
 BEGIN
-    PERFORM queen._parse_page('jobs', '{jobs}', p_limit, p_after => NULL);
+    PERFORM queen._parse_page('jobs', '{jobs}', p_limit, p_after => NULL); -- only validates the limit
     r_filter.reads_payloads := true;
     v_runs := queen._listed_runs(r_filter, (queen._parse_job_cursor('jobs', p_after)).start, p_limit);
     RETURN json_build_object(
@@ -27,8 +27,9 @@ BEGIN
             FROM unnest(v_runs) u,
                 queen._found_jobs(r_filter, u.queue, u.consumer_group, u.partition_id, u.name, u.state, u.offsets) j
             ORDER BY u.phase, u.queue COLLATE "C", u.consumer_group COLLATE "C", queen._sorted_name(u.name, j.job ->> 'partition') COLLATE "C",
-                CASE WHEN u.phase = 3 THEN -j.at ELSE j.at END),
+                CASE WHEN u.phase = 3 THEN -j.at ELSE j.at END), -- finished jobs are listed newest first
         'notes', queen._filter_notes(r_filter, v_runs[1].state IS NOT NULL),
+        -- A last row without a state is the position of the next page.
         'next', CASE WHEN v_runs[cardinality(v_runs)].state IS NULL THEN queen._job_cursor('jobs', v_runs[cardinality(v_runs)],
             p_before => NULL) END);
 END $$;

@@ -11,6 +11,7 @@ $$;
 CREATE OR REPLACE FUNCTION queen._sorted_name(p_run_name text, p_partition text) RETURNS text
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT CASE WHEN p_run_name <> queen._arrivals_name() THEN p_run_name
+        -- Its partition is not chosen yet, so it gets the name of the last one in the pool for jobs without a key.
         WHEN p_partition = 'Default' THEN queen._spread_name(queen._last_pooled()) ELSE p_partition END
 $$;
 
@@ -25,7 +26,7 @@ CREATE OR REPLACE FUNCTION queen._matching_state(
     r_filter queen._job_filter, p_states text[], r_arrival queen.arrivals, p_group text
 ) RETURNS text
 LANGUAGE sql STABLE AS $$
-    SELECT CASE WHEN queen._arrival_state(r_arrival, p_group) = ANY (p_states) AND r_filter.error IS NULL
+    SELECT CASE WHEN queen._arrival_state(r_arrival, p_group) = ANY (p_states) AND r_filter.error IS NULL -- an arrival has no error
         AND (coalesce(r_arrival.key, 'Default') <> r_filter.partition) IS NOT TRUE
         AND (queen._arrival_time(r_arrival, p_group) < r_filter.from_at
             OR queen._arrival_time(r_arrival, p_group) >= least(r_filter.to_at, r_filter.arrived_before)) IS NOT TRUE
@@ -45,7 +46,7 @@ DECLARE
     r_run queen._job_run := r_from;
     v_pending int8range[];
     v_canceled int8range[];
-    v_next bigint;
+    v_next bigint; -- the position at which a limit has ended the search, or NULL
 BEGIN
     -- A loop, because the budget can end it.
     FOR r_arrival IN
@@ -53,7 +54,7 @@ BEGIN
             queen._matching_state(r_filter, p_states, a, r_from.consumer_group) AS state
         FROM queen._arrivals(r_from.queue_id, coalesce(r_from.at, 0)) a
     LOOP
-        IF r_filter.budget <= 0 OR r_filter.max_jobs <= 0 AND r_arrival.state IS NOT NULL THEN
+        IF r_filter.budget <= 0 OR (r_filter.max_jobs <= 0 AND r_arrival.state IS NOT NULL) THEN -- or one match too many
             v_next := r_arrival.position;
             EXIT;
         ELSIF r_arrival.state = 'pending' THEN
@@ -61,9 +62,10 @@ BEGIN
         ELSIF r_arrival.state = 'canceled' THEN
             v_canceled := array_append(v_canceled, queen._just(r_arrival.position));
         END IF;
-        r_filter.max_jobs := r_filter.max_jobs - num_nonnulls(r_arrival.state);
+        r_filter.max_jobs := r_filter.max_jobs - num_nonnulls(r_arrival.state); -- 1 for a match
         r_filter.budget := r_filter.budget - 2 - CASE WHEN r_filter.reads_payloads THEN r_arrival.bytes / 500 ELSE 0 END;
     END LOOP;
+    -- Return a run for each state that has matches, and then the position.
     r_run.name := queen._arrivals_name();
     r_run.budget := r_filter.budget;
     FOR r_run.state, r_run.offsets, r_run.jobs IN
@@ -78,7 +80,8 @@ BEGIN
     RETURN NEXT r_from;
 END $$;
 
--- Does for arrivals what _expand_timers does for timers. They precede every stored job, so that a move between two pages hides none.
+-- Returns a mark for each match among the next arrivals of a queue, and one for the older ones (see expand_marks.sql).
+-- They precede every stored job, so that a move between two pages hides none.
 CREATE OR REPLACE FUNCTION queen._expand_arrivals(r_filter queen._job_filter, r_mark queen._job_mark) RETURNS queen._expansion
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
@@ -90,7 +93,7 @@ BEGIN
             queen._matching_state(r_filter, r_filter.states, a, r_mark.consumer_group) AS state
         FROM queen._arrivals_backward(r_mark.queue_id, r_mark.at) a LIMIT r_mark.batch + 1
     LOOP
-        IF r_next.cost >= 2 * r_mark.batch THEN
+        IF r_next.cost >= 2 * r_mark.batch THEN -- an arrival costs 2, and more with a large payload
             r_next.marks := r_next.marks || queen._mark(r_mark, 'arrivals', r_mark.stamp, r_mark.id, r_arrival.position);
             EXIT;
         ELSIF r_arrival.state IS NOT NULL THEN

@@ -1,6 +1,13 @@
 /*
  * The part of _select_jobs for the group and queue of a position. Except in an export, p_states are all unfinished or all finished.
  * The last row is a position, without a name if the queue has ended.
+ *
+ * For each partition, it takes the result of the short path (few_jobs.sql) if that is complete. Otherwise it computes the offsets that
+ * can match, and examines them by windows. p_states is empty if an action only follows timers that have fired. Late offsets are those
+ * that were stored after an action began; see p_late of _window_jobs.
+ *
+ * The short path is tried only for dead letters or unfinished jobs, in a partition that has no removed messages, no canceling job, and no
+ * message from the filter's end on.
  */
 CREATE OR REPLACE FUNCTION queen._select_in_queue(r_filter queen._job_filter, p_states text[], r_from queen._job_run)
 RETURNS SETOF queen._job_run
@@ -12,7 +19,8 @@ DECLARE
     r_subscription queen.consumer_groups_metadata :=
         CASE WHEN r_filter.purpose <> 'list' THEN queen._stored_subscription(r_run.queue_id, r_run.consumer_group) END;
     v_may_defer boolean := queen._may_find_deferred(p_states, r_run.queue_id);
-    -- _few_jobs does not read a cursor's next job unless that may be pending, but it is canceling if it has expired after a delivery.
+    -- A job that has expired after a delivery is canceling, and so counts as running. _few_jobs would miss it, because it reads
+    -- the job after the cursor only if pending is wanted.
     v_may_expire boolean := r_filter.purpose <> 'list' AND 'running' = ANY (p_states) AND 'pending' <> ALL (p_states)
         AND queen._awaits_cancel_hook(r_run.queue_id);
     r_part record;
@@ -55,12 +63,12 @@ BEGIN
               (SELECT p.name FROM queen.log_partitions p WHERE p.queue_id = r_from.queue_id ORDER BY p.name DESC LIMIT 1))
         ORDER BY head.name
     LOOP
-        r_filter.budget := r_filter.budget - 3 - coalesce(r_part.candidate_cost, 0);
+        r_filter.budget := r_filter.budget - 3 - coalesce(r_part.candidate_cost, 0); -- the cost of listing a partition
         CONTINUE WHEN r_filter.purpose = 'list' AND r_part.last_candidate IS NULL AND r_filter.budget > 0;
         r_run.name := (r_part.head).name;
         r_run.partition_id := (r_part.head).id;
-        r_run.at := CASE WHEN r_run.name = r_from.name THEN r_from.at END;
-        r_filter.budget := r_filter.budget - 7;
+        r_run.at := CASE WHEN r_run.name = r_from.name THEN r_from.at END; -- NULL unless the search resumes within it
+        r_filter.budget := r_filter.budget - 7; -- the further cost of one that is not ruled out
         IF r_part.is_complete AND r_run.at IS NULL AND r_part.jobs <= r_filter.max_jobs THEN
             -- The short path has found all jobs of the partition.
             v_unexamined := '{}';
@@ -97,7 +105,7 @@ BEGIN
             r_window := queen._next_window(r_filter, v_states, r_part.head, r_part.cursor, v_range, v_direction);
             r_filter.budget := r_filter.budget - r_window.cost;
             v_unexamined := v_unexamined - v_range + r_window.rest;
-            CONTINUE WHEN r_window.low IS NULL;
+            CONTINUE WHEN r_window.low IS NULL; -- v_range has no candidate
             r_run.at := CASE WHEN v_direction = 1 THEN r_window.low ELSE r_window.high END;
             r_found := queen._window_jobs(r_filter, v_states, r_part.head, r_part.cursor,
                 r_run.consumer_group, r_window.low, r_window.high, v_direction, v_is_late);
@@ -113,7 +121,7 @@ BEGIN
             v_next_job := r_found.next_offset;
         END LOOP;
 
-        -- At a limit, the search continues in this partition.
+        -- At a limit, the next call continues in this partition: at the next match or unexamined offset, or else beyond its end.
         IF v_next_job IS NOT NULL OR r_filter.budget <= 0 THEN
             r_run.at := coalesce(v_next_job,
                 CASE WHEN v_direction = 1 THEN coalesce(lower(v_unexamined), (r_part.head).head_offset + 1)

@@ -22,15 +22,15 @@ BEGIN
         FOR r_run IN SELECT * FROM queen._select_in_queue(r_filter, '{running}', r_from) LOOP
             r_filter.max_jobs := r_filter.max_jobs - coalesce(r_run.jobs, 0);
             r_filter.budget := r_run.budget;
-            CONTINUE WHEN r_run.name IS NULL;
+            CONTINUE WHEN r_run.name IS NULL; -- a position that only reports the budget
             RETURN NEXT r_run;
-            IF r_run.state IS NULL THEN
+            IF r_run.state IS NULL THEN -- a position: a limit has been reached
                 RETURN;
             END IF;
         END LOOP;
     END LOOP;
     r_run := queen._job_position(r_from.phase, r_from.queue, r_from.consumer_group);
-    r_run.name := NULL;
+    r_run.name := NULL; -- the queue has ended
     r_run.budget := r_filter.budget;
     RETURN NEXT r_run;
 END $$;

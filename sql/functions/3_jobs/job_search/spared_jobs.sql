@@ -9,7 +9,8 @@ BEGIN
     IF NOT r_filter.spares_hooks OR r_filter.django_task IS NOT NULL OR NOT EXISTS (
         SELECT FROM queen.queues q
         WHERE q.tenant_id = r_filter.tenant_id AND q.deleted_at IS NULL
-          AND (q.records_completions AND queen._is_hook(q.name) OR p_action = 'rerun' AND q.has_journals)) THEN
+          AND ((q.records_completions AND queen._is_hook(q.name)) -- the task of a hook
+              OR (p_action = 'rerun' AND q.has_journals))) THEN -- a task that can have children
         RETURN NULL;
     END IF;
     RETURN format('This leaves out the jobs of the hooks on_cancel and on_failure, and %s. To include them, name their task.',
@@ -27,13 +28,15 @@ LANGUAGE plpgsql STABLE AS $$
 DECLARE
     r_spared record;
 BEGIN
-    IF NOT r_filter.spares_hooks OR r_filter.django_task IS NOT NULL OR p_action = 'cancel' AND NOT EXISTS (
+    -- Nothing is left out if the filter names a task. A cancellation also needs a hook that has used a journal, as a parent must.
+    IF NOT r_filter.spares_hooks OR r_filter.django_task IS NOT NULL OR (p_action = 'cancel' AND NOT EXISTS (
         SELECT FROM queen.queues q
-        WHERE q.tenant_id = r_filter.tenant_id AND q.deleted_at IS NULL AND q.has_journals AND queen._is_hook(q.name)) THEN
+        WHERE q.tenant_id = r_filter.tenant_id AND q.deleted_at IS NULL AND q.has_journals AND queen._is_hook(q.name))) THEN
         RETURN p_runs;
     END IF;
     -- A loop, because it changes elements of an array.
     FOR r_spared IN
+        -- Group the children by parent, so that the ancestors of each parent are looked up once. runs and offsets are parallel.
         WITH parents AS MATERIALIZED (
             SELECT c.parent, array_agg(u.ordinality) AS runs, array_agg(c.at) AS offsets
             FROM unnest(p_runs) WITH ORDINALITY u
@@ -58,6 +61,7 @@ BEGIN
     RETURN QUERY
     SELECT DISTINCT j.at, p.reference
     FROM (
+        -- The headers are in a timer (phase 1), in dead letters, or in segments.
         SELECT 0::bigint, t.headers FROM queen.log_timers t
         WHERE r_run.phase = 1 AND t.tenant_id = p_tenant_id AND t.queue = r_run.queue AND t.timer_key = r_run.name
         UNION ALL
@@ -67,6 +71,7 @@ BEGIN
         UNION ALL
         SELECT coalesce(m.kept, m.counted), m.headers
         FROM (
+            -- The functions advance together. A compacted segment lists its offsets (kept), and any other has consecutive ones.
             SELECT unnest(s.offsets) AS kept, generate_series(s.base_offset, s.base_offset + s.frames - 1) AS counted,
                 unnest(s.headers) AS headers
             FROM queen._segments_between(r_run.partition_id, lower(r_run.offsets), upper(r_run.offsets) - 1) s
@@ -92,6 +97,7 @@ BEGIN
         IF queen._is_hook(r_reference.queue) THEN
             RETURN true;
         END IF;
+        -- Go on to the parent, which the headers of the job's message or dead letter name.
         p_reference := (
             SELECT coalesce(
                 (SELECT s.headers[queen._frame_position(s, r_reference."offset")]

@@ -5,6 +5,8 @@
  * p_late is for the messages that were stored after a bulk action began. It then returns only those whose timers matched at
  * that time, and calls them scheduled.
  *
+ * The window is from p_low to p_high. next_offset is NULL if all of its matches are returned.
+ *
  * Bounds:    the open messages, cancellations, dead letters, redrives and outcomes in the window; with a filter, a few index
  *            lookups or one payload for each offset.
  */
@@ -28,9 +30,11 @@ DECLARE
     v_all int8multirange := '{}';
 BEGIN
     states := '{}';
+    -- Each row has the offsets of one state. Every condition of the filter then removes some of them.
     FOR r_jobs IN
         SELECT * FROM queen._listed_states(r_head.id, p_group, p_high, r_filter.as_of, p_low) s WHERE s.state = ANY (p_states)
     LOOP
+        -- The conditions on errors and times. For unfinished jobs, _possible_offsets has applied the times.
         IF p_late THEN
             r_jobs.state := 'scheduled';
             r_jobs.offsets := r_jobs.offsets * (
@@ -39,8 +43,10 @@ BEGIN
                   AND o.scheduled_at < least(r_filter.to_at, r_filter.arrived_before)
                   AND (o.scheduled_at < r_filter.from_at) IS NOT TRUE);
         ELSIF r_filter.error IS NOT NULL
-            OR r_jobs.state IN ('dead_letter', 'canceled', 'completed') AND num_nonnulls(r_filter.from_at, r_filter.to_at) > 0
-           OR r_jobs.state = 'dead_letter' AND r_filter.arrived_before IS NOT NULL THEN
+            -- A finished job is selected by the time of its end.
+            OR (r_jobs.state IN ('dead_letter', 'canceled', 'completed') AND num_nonnulls(r_filter.from_at, r_filter.to_at) > 0)
+            -- An action leaves a job alone that has failed after the action began.
+            OR (r_jobs.state = 'dead_letter' AND r_filter.arrived_before IS NOT NULL) THEN
             r_jobs.offsets := queen._with_error_and_end(r_filter, r_head.id, r_cursor, p_group, r_jobs.state, r_jobs.offsets);
         END IF;
         -- A job that another has replaced is listed with that one's dead letter, and has none to act on.
@@ -51,17 +57,18 @@ BEGIN
                 WHERE d.partition_id = r_head.id AND d."offset" BETWEEN p_low AND p_high AND d.consumer_group = p_group);
         END IF;
         IF r_filter.purpose = 'export' AND r_filter.from_at IS NOT NULL AND r_jobs.state IN ('pending', 'running', 'retrying') THEN
-            -- Its windows also cover older jobs, which may have finished since.
+            -- An export's windows also cover older jobs, which may have finished since.
             r_jobs.offsets := r_jobs.offsets * queen._offsets_since(r_head, r_filter.from_at);
         END IF;
+        -- r_filter.postponed is true for only the postponed jobs, false for only the others, and NULL for both.
         IF r_jobs.state = 'retrying' AND r_filter.postponed THEN
             r_jobs.offsets := queen._postponed_offsets(r_head.id, p_group, r_jobs.offsets, r_filter.as_of);
         ELSIF r_jobs.state = 'retrying' AND NOT r_filter.postponed THEN
             r_jobs.offsets := r_jobs.offsets - queen._postponed_offsets(r_head.id, p_group, r_jobs.offsets, r_filter.as_of);
         END IF;
-        -- _states knows only offsets, so it includes those whose messages compaction has removed.
+        -- The conditions on payloads. Reading them also drops the offsets whose messages compaction has removed, which _states includes.
         IF NOT isempty(r_jobs.offsets)
-            AND (queen._filters_payloads(r_filter) OR r_head.removed_frames > 0 AND queen._is_compacted(r_head.id)) THEN
+            AND (queen._filters_payloads(r_filter) OR (r_head.removed_frames > 0 AND queen._is_compacted(r_head.id))) THEN
             SELECT coalesce(range_agg(queen._just(p.at)), '{}') INTO r_jobs.offsets
             FROM queen._job_payloads(r_head.id, r_head.log_start, p_group, r_jobs.state, r_jobs.offsets) p
             WHERE queen._payload_matches(r_filter, r_head.queue_id::text, p.payload);
@@ -70,6 +77,7 @@ BEGIN
         offsets := array_append(offsets, r_jobs.offsets);
         v_all := v_all + r_jobs.offsets;
     END LOOP;
+    -- Keep only the first max_jobs matches. Multiplying an offset by the direction sorts them in the order of the walk.
     IF p_high - p_low >= r_filter.max_jobs AND queen._count_offsets(v_all) > r_filter.max_jobs THEN
         SELECT o.at INTO next_offset FROM queen._each_offset(v_all) o ORDER BY o.at * p_direction OFFSET r_filter.max_jobs LIMIT 1;
         v_all := CASE WHEN p_direction = 1 THEN queen._offsets(p_low, next_offset - 1) ELSE queen._offsets(next_offset + 1, p_high) END;
@@ -82,7 +90,8 @@ END $$;
 -- Counts the postponed jobs of a run that a filter has selected. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._count_postponed(r_filter queen._job_filter, r_run queen._job_run) RETURNS bigint
 LANGUAGE sql STABLE AS $$
-    SELECT CASE WHEN r_run.state IS DISTINCT FROM 'retrying' OR NOT r_filter.postponed THEN 0 WHEN r_filter.postponed THEN r_run.jobs
+    SELECT CASE WHEN r_run.state IS DISTINCT FROM 'retrying' OR NOT r_filter.postponed THEN 0 -- the filter has left them out
+        WHEN r_filter.postponed THEN r_run.jobs -- it has selected only those
         ELSE queen._count_offsets(queen._postponed_offsets(r_run.partition_id,
             r_run.consumer_group, r_run.offsets, r_filter.as_of)) END
 $$;
@@ -99,6 +108,7 @@ CREATE OR REPLACE FUNCTION queen._with_error_and_end(
 ) RETURNS int8multirange
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
+    -- An unfinished job has no end. Its error is in its open message if it is at or below the cursor, and otherwise in the cursor.
     IF p_state IN ('pending', 'running', 'retrying') THEN
         RETURN (
             SELECT coalesce(range_agg(queen._just(message.at)), '{}') FROM queen._each_offset(p_offsets) message
@@ -107,6 +117,7 @@ BEGIN
                     WHERE m.partition_id = p_partition_id AND m.consumer_group = p_group AND m."offset" = message.at)
                 ELSE queen._cursor_error(r_cursor, message.at, p_state, r_filter.as_of) END));
     END IF;
+    -- A finished job has both in its cancellation, dead letter or outcome. Without any of these, its end is the time of its message.
     RETURN (
         SELECT coalesce(range_agg(queen._just(job.at)), '{}')
         FROM (
@@ -115,6 +126,7 @@ BEGIN
                     (SELECT s.created_at FROM queen._segment_at(p_partition_id, message.at) s)) AS ended_at,
                 CASE WHEN cancellation.expired THEN queen._expiry_error(outcome.attempts)
                     WHEN letter.failed_at IS NOT NULL THEN letter.error
+                    -- An outcome covers several messages. Its error is that of the first, or of all if they were replaced.
                     WHEN outcome.replaced_by IS NOT NULL OR message.at = coalesce(outcome.first_offset, outcome."offset")
                         THEN outcome.last_error
                     -- A canceled job has no outcome until its cursor has passed it.
@@ -137,10 +149,11 @@ BEGIN
             LEFT JOIN LATERAL (
                 SELECT coalesce(x.expires_at, x.canceled_at) AS ended_at, x.expires_at IS NOT NULL AS expired FROM queen.log_cancellations x
                 WHERE p_state = 'canceled' AND x.partition_id = p_partition_id AND x."offset" = message.at
+                  -- A cancellation for all groups ('') or for this one, or an expiry that came before the job's end.
                   AND (x.consumer_group IN ('', p_group)
-                    OR x.expires_at <= coalesce(outcome.finished_at, r_filter.as_of) AND NOT (
-                        SELECT queen._ignores_expiry(p_partition_id, p_group)))
-                ORDER BY 1, 2 DESC LIMIT 1) cancellation ON true
+                    OR (x.expires_at <= coalesce(outcome.finished_at, r_filter.as_of) AND NOT (
+                        SELECT queen._ignores_expiry(p_partition_id, p_group))))
+                ORDER BY 1, 2 DESC LIMIT 1) cancellation ON true -- the earliest; an expiry wins a tie
         ) job
         WHERE (r_filter.error IS NULL OR queen._error_matches(r_filter, job.error))
           AND (job.ended_at < r_filter.from_at OR job.ended_at >= least(r_filter.to_at, r_filter.arrived_before)) IS NOT TRUE);
@@ -153,6 +166,7 @@ CREATE OR REPLACE FUNCTION queen._job_payloads(
 RETURNS TABLE (at bigint, payload text)
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
+    -- A dead letter has its own copy. The offsets that have none are then read from the segments.
     IF p_state = 'dead_letter' THEN
         FOR at, payload IN
             SELECT d."offset", d.payload FROM queen.log_dlq d
@@ -169,6 +183,7 @@ BEGIN
         RETURN QUERY
         SELECT coalesce(m.kept, m.counted), m.payload
         FROM (
+            -- The three functions advance together. A compacted segment lists its offsets (kept), and any other has consecutive ones.
             SELECT unnest(s.offsets) AS kept, generate_series(s.base_offset, s.base_offset + s.frames - 1) AS counted,
                 unnest(s.payloads) AS payload
             FROM queen._segments_between(p_partition_id, lower(p_offsets), upper(p_offsets) - 1) s

@@ -19,26 +19,31 @@ DECLARE
     v_offsets int8multirange := queen._offsets(v_low, v_high);
 BEGIN
     IF p_states <@ '{pending,running,retrying}' THEN
+        -- Without open messages (next_due), unfinished jobs lie only above the cursor.
         v_low := greatest(r_head.log_start, CASE WHEN r_cursor.next_due IS NULL THEN r_cursor.committed + 1 END);
+        -- Running and retrying jobs have been delivered. If nothing above the cursor has been, they end at the cursor.
         IF 'pending' <> ALL (p_states) AND (r_cursor.committed >= v_high
             OR num_nonnulls(r_cursor.attempt_offset, r_cursor.retry_at, r_cursor.last_error) = 0) THEN
             v_high := least(v_high, coalesce(r_cursor.committed, -1));
         ELSIF 'pending' <> ALL (p_states) THEN
+            -- Otherwise they end with the leased or last attempted batch, the last error, or the first message above the cursor.
             v_high := least(v_high, greatest(r_cursor.committed, r_cursor.batch_end, r_cursor.attempt_end,
                 r_cursor.last_error_offset,
                 (SELECT m.at FROM queen._message_offsets(r_head.id, r_cursor.consumer_group,
                     greatest(r_cursor.committed + 1, r_head.log_start), 1) m)));
         END IF;
         v_offsets := queen._offsets(v_low, v_high);
-        IF 'running' = ANY (p_states) THEN
+        IF 'running' = ANY (p_states) THEN -- a canceling job is listed as running, and can lie anywhere
             v_offsets := v_offsets + (
                 SELECT coalesce(range_agg(queen._just(d.at)), '{}') FROM queen._deferred_messages(r_head) d
                 WHERE d.at >= r_head.log_start);
         END IF;
+        -- Only an unfinished job is selected by the time of its message. A finished one can be older, because its end counts.
         IF NOT isempty(v_offsets) AND r_filter.from_at IS NOT NULL THEN
             v_offsets := v_offsets * queen._offsets_since(r_head, r_filter.from_at);
         END IF;
     END IF;
+    -- A job that was stored after the filter's end has not finished before it either.
     IF NOT isempty(v_offsets) AND v_before <= r_head.head_stamp THEN
         v_offsets := v_offsets - queen._offsets_since(r_head, v_before);
     END IF;
@@ -68,9 +73,10 @@ CREATE OR REPLACE FUNCTION queen._next_window(
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     r_first record;
-    -- What examining one offset costs.
+    -- What examining one offset costs: 1, and 1 more each for a condition on payloads and for one on errors or times.
     v_weight integer := 1 + queen._filters_payloads(r_filter)::integer
         + (num_nonnulls(r_filter.error, r_filter.from_at, r_filter.to_at) > 0)::integer;
+    -- Without such conditions, most offsets match, so the window need not be much wider than the page.
     v_width integer := CASE WHEN v_weight > 1 THEN 1000 ELSE least(greatest(r_filter.max_jobs + 1, 100), 1000) END;
     r_size record;
 BEGIN
@@ -79,7 +85,7 @@ BEGIN
     ELSE
         r_first := queen._first_candidate(p_states, r_head, r_cursor, lower(p_left), upper(p_left) - 1, p_direction, r_filter.as_of);
     END IF;
-    cost := 5 + r_first.examined / 10;
+    cost := 5 + r_first.examined / 10; -- examined counts the open messages that were read
     rest := '{}';
     IF r_first.at IS NULL THEN
         RETURN;
@@ -98,7 +104,7 @@ BEGIN
             WHERE d.partition_id = r_head.id AND d."offset" BETWEEN low AND least(high, r_head.log_start - 1)
               AND low < r_head.log_start
         ) p;
-        IF r_size.bytes - r_size.largest <= 4194304 OR v_width = 1 THEN
+        IF r_size.bytes - r_size.largest <= 4194304 OR v_width = 1 THEN -- 4 MiB
             cost := cost + r_size.bytes / 500;
             EXIT;
         END IF;

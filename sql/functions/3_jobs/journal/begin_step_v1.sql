@@ -24,7 +24,8 @@ BEGIN
     PERFORM queen._check_entry_name(p_name);
     INSERT INTO queen.job_journal AS e (partition_id, "offset", created_at, number, position, total_bytes, encrypted, reopened,
         kind, name, state, begun_xid)
-    VALUES (r_job.journal_id, r_job.journal_offset, clock_timestamp(), 0, 0, 0, false, false,
+    VALUES (r_job.journal_id, r_job.journal_offset, clock_timestamp(),
+        0, 0, 0, false, false, -- number, position, total_bytes, encrypted, reopened
         'step', p_name, 'started', pg_current_xact_id()::text::bigint)
     ON CONFLICT ON CONSTRAINT job_journal_pkey DO UPDATE SET state = excluded.state, begun_xid = excluded.begun_xid
     WHERE e.state = 'retrying';

@@ -30,12 +30,12 @@ DECLARE
     v_watches queen.job_checks[];
     v_runs queen._job_run[];
 BEGIN
-    IF v_spawn IS NULL THEN
+    IF v_spawn IS NULL THEN -- no child is left to cancel
         RETURN false;
     END IF;
 
     -- Cancel in bulk the children whose only check tells where their message is. One that has further checks may have moved,
-    -- and the check of a shared one releases it.
+    -- and a shared one is not canceled, but released by its own check (shared_children.sql).
     v_watches := ARRAY(
         SELECT requests.checks[1] FROM unnest(v_children) child CROSS JOIN LATERAL (
             SELECT array_agg(x) AS checks FROM queen.job_checks x
@@ -46,6 +46,7 @@ BEGIN
     IF v_runs <> '{}' THEN
         v_runs := v_runs[:(queen._cancel_runs(v_runs)).runs]; -- it stops at a locked cursor
         PERFORM queen._record_task_event(v_runs[1].queue_id, 'changed');
+        -- If the parent's cancellation is forced, so are theirs.
         PERFORM queen._force_cancellations(run.queue_id, run.partition_id, run.offsets) FROM unnest(v_runs) run
         WHERE (SELECT queen._is_forced(p_partition_id, p_offset));
         PERFORM queen._end_canceled_children(v_runs, v_watches);
@@ -59,7 +60,7 @@ BEGIN
         RETURNING c.item
     )
     INSERT INTO queen.job_checks (partition_id, "offset", name, item, cancels)
-    SELECT p_partition_id, p_offset, v_spawn, reached.item, true FROM reached;
+    SELECT p_partition_id, p_offset, v_spawn, reached.item, true AS cancels FROM reached;
     RETURN true;
 END $$;
 
@@ -85,6 +86,7 @@ END $$;
 
 -- Returns the watched messages of a spawn's children as runs for _cancel_runs. It returns none for a task with one run for
 -- each key, because a job of that can stand for others.
+-- A run is a set of offsets in one partition. p_watches has the request that watches each child.
 CREATE OR REPLACE FUNCTION queen._child_runs(p_partition_id uuid, p_offset bigint, p_name text, p_watches queen.job_checks[])
 RETURNS queen._job_run[]
 LANGUAGE plpgsql STABLE
@@ -102,20 +104,22 @@ BEGIN
             'jobs', count(*)))
         FROM unnest(p_watches) watch
         WHERE v_group <> queen._definition_group('{"conflation": true}')
+          -- The message is still stored, and in the spawn's queue. That also leaves out the timers.
           AND (SELECT p.queue_id = v_queue_id AND p.log_start <= watch.watched_offset FROM queen.log_partitions p
               WHERE p.id = watch.watched_id)
         GROUP BY watch.watched_id ORDER BY watch.watched_id);
 END $$;
 
 /*
- * Does what _check_child would do for those watched children of one spawn whose messages are canceled.
+ * Ends those watched children of one spawn whose messages are canceled, as _check_child would: it sets their state, deletes
+ * their requests, and counts them as failed.
  *
  * Locks:     the children, their checks and the counts of their spawn.
  */
 CREATE OR REPLACE FUNCTION queen._end_canceled_children(p_runs queen._job_run[], p_watches queen.job_checks[]) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r_check queen.job_checks := p_watches[1];
+    r_check queen.job_checks := p_watches[1]; -- for the key of the spawn, which all of them share
     v_items integer[] := ARRAY(
         WITH canceled AS MATERIALIZED (
             SELECT run.partition_id, message.at FROM unnest(p_runs) run
@@ -127,7 +131,7 @@ DECLARE
         )
         SELECT watch.item FROM unnest(p_watches) watch
         FULL JOIN canceled c ON c.partition_id = watch.watched_id AND c.at = watch.watched_offset -- FULL rules out a nested loop
-        WHERE num_nonnulls(watch.item, c.at) = 2);
+        WHERE num_nonnulls(watch.item, c.at) = 2); -- only the rows that an inner join would have
 BEGIN
     WITH ended AS (
         UPDATE queen.job_children c SET state = 'canceled', follows = false
@@ -141,7 +145,8 @@ BEGIN
           AND d.item = ANY (ARRAY(SELECT e.item FROM ended e))
     )
     INSERT INTO queen.job_child_counts AS n (partition_id, "offset", name, output_bytes, completed, failed, ended_at)
-    SELECT r_check.partition_id, r_check."offset", r_check.name, 0, 0, count(*), clock_timestamp() FROM ended
+    SELECT r_check.partition_id, r_check."offset", r_check.name, 0 AS output_bytes, 0 AS completed, count(*) AS failed, clock_timestamp()
+    FROM ended
     ON CONFLICT ON CONSTRAINT job_child_counts_pkey DO UPDATE SET failed = n.failed + excluded.failed, ended_at = excluded.ended_at;
 END $$;
 

@@ -6,13 +6,14 @@
 CREATE OR REPLACE FUNCTION queen._cancels_dead_letter(r_letter queen.log_dlq) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
+    -- It must come from a message and not a timer, have its payload, and belong to the group of a task that can have steps.
     IF (r_letter."offset" >= 0 AND r_letter.payload IS NOT NULL AND r_letter.consumer_group = '__QUEUE_MODE__') IS NOT TRUE THEN
         RETURN false;
     END IF;
     RETURN queen._awaits_cancel_hook(r_letter.queue_id)
         OR (SELECT q.records_completions AND q.name LIKE '%.on#_cancel' ESCAPE '#' FROM queen.queues q WHERE q.id = r_letter.queue_id)
-        OR queen._has_spawns(queen._journal_of(r_letter.partition_id, r_letter."offset"))
-            AND queen._is_under_hook(r_letter.partition_id, r_letter."offset");
+        OR (queen._has_spawns(queen._journal_of(r_letter.partition_id, r_letter."offset"))
+            AND queen._is_under_hook(r_letter.partition_id, r_letter."offset"));
 END $$;
 
 /*
@@ -34,10 +35,11 @@ BEGIN
     END IF;
     PERFORM queen._require_push_unpaused();
     r_replay := queen._store_letter_again(r_queue, r_letter);
-    IF r_replay.result = 'gone' THEN
+    IF r_replay.result = 'gone' THEN -- another transaction has redriven or deleted it
         RETURN false;
     END IF;
     -- No pop can see the message before its cancellation, but one that is running must look for cancellations again.
+    -- Advancing the sequence tells it so.
     PERFORM pg_advisory_xact_lock_shared(queen._cancellation_lock(r_queue.id)), nextval('queen.cancellation_count');
     INSERT INTO queen.log_cancellations (partition_id, "offset", queue_id, consumer_group, mode)
     VALUES (r_replay.partition_id, r_replay."offset", r_queue.id, r_letter.consumer_group, 'deferred');
@@ -57,6 +59,7 @@ DECLARE
     v_partition_id uuid := queen._same_or_pooled(r_letter.partition_id);
     r_replay queen._replay;
 BEGIN
+    -- Lock the unique key, the partition and the dead letter, in the lock order.
     PERFORM FROM queen._reserve_keys(r_queue.tenant_id, r_queue.name, array_remove(ARRAY[queen._unique_key(r_letter.headers)], NULL));
     PERFORM FROM queen.log_partitions p WHERE p.id = v_partition_id FOR NO KEY UPDATE;
     PERFORM FROM queen.log_dlq d WHERE d.id = r_letter.id FOR UPDATE;
@@ -66,6 +69,7 @@ BEGIN
         RETURN r_replay;
     ELSIF r_replay.result = 'busy' THEN
         PERFORM queen._raise('55P03', 'another transaction is enqueuing a job with the unique key of the dead letter; try again');
+    -- NULL means that it can be pushed, and duplicate that another job has its unique key, which it then gives up.
     ELSIF r_replay.result IS NULL OR r_replay.result = 'duplicate' THEN
         r_replay.unique_key := CASE WHEN r_replay.result IS NULL THEN r_replay.unique_key END;
         r_replay := (queen._push_replays(ARRAY[r_replay], r_queue.dedup_window_seconds, p_sealed_payload => NULL))[1];

@@ -35,7 +35,8 @@ BEGIN
     IF v_has_hook OR EXISTS (SELECT FROM queen._watchers(p_partition_id, lower(p_offsets), upper(p_offsets) - 1) w WHERE w.item > 0) THEN
         v_group := queen._task_group(p_queue_id);
     END IF;
-    -- With one run for each key, a job has no steps, and a newer one can replace it.
+    -- With one run for each key, a job has no steps, and a newer one can replace it. Such a task has another group than
+    -- __QUEUE_MODE__. A cancellation for a group that only reads the task needs no check either.
     IF (v_group = '__QUEUE_MODE__' AND p_group IN ('', v_group)) IS NOT TRUE THEN
         RETURN '{}';
     END IF;
@@ -43,11 +44,12 @@ BEGIN
     -- A job that has been delivered is deferred for its own hook, or for that of an ancestor if it is leased or has children.
     WITH jobs AS MATERIALIZED (
         SELECT journal.*, delivered.at, v_awaits_hook OR CASE
+            -- It is leased, or has children.
             WHEN delivered.at <= (queen._job_delivery(p_partition_id, v_group, delivered.at)).batch_end OR queen._has_spawns(journal)
             THEN queen._is_under_hook(p_partition_id, delivered.at) ELSE false END AS is_deferred
         FROM queen._each_offset(queen._ever_delivered(p_partition_id, v_group, p_offsets)) delivered
         CROSS JOIN LATERAL queen._journal_of(p_partition_id, delivered.at) journal
-        -- Another transaction may have canceled the job first.
+        -- Leave out a job that another transaction has canceled first, which shows in the time.
         WHERE (
             SELECT bool_and(x.canceled_at = p_at) FROM queen.log_cancellations x
             WHERE x.partition_id = p_partition_id AND x."offset" = delivered.at AND x.consumer_group IN ('', v_group)) IS NOT FALSE
@@ -75,6 +77,7 @@ BEGIN
         WITH RECURSIVE above (partition_id, at) AS (
             SELECT p_partition_id, p_offset
             UNION
+            -- The request that watches a child has the key of its parent's journal, which leads to the parent's messages.
             SELECT m.partition_id, m.at FROM above a
             CROSS JOIN LATERAL (
                 SELECT k.partition_id, k."offset" FROM queen.job_checks k
@@ -102,6 +105,7 @@ BEGIN
 END $$;
 
 -- Reports whether another transaction may add to a journal. _is_locked would miss one while a patch waits for the lock.
+-- Such a transaction has _journal_lock in shared mode. This takes the lock exclusively, and if that succeeds releases it at once.
 CREATE OR REPLACE FUNCTION queen._is_journal_in_use(p_partition_id uuid, p_offset bigint) RETURNS boolean
 LANGUAGE sql VOLATILE AS $$
     SELECT CASE WHEN pg_try_advisory_lock(queen._journal_lock(p_partition_id, p_offset))
@@ -119,6 +123,9 @@ END $$;
 /*
  * Runs the next phase of a cancellation, and returns the next request, or NULL fields.
  *
+ * The state of the hook's entry tells the phase: NULL while the journal is open, started once it is closed, and completed once the hook's
+ * job is enqueued. Its value is then that job's reference.
+ *
  * Locks:     depending on the phase, the cursor and open message of the job, of its children or of its hook's job; then the
  *            cancellation.
  * Isolation: READ COMMITTED.
@@ -128,12 +135,13 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_status queen.job_row_v2 := queen._latest_status(r_check.partition_id, r_check."offset");
     r_hook_entry queen.job_journal := queen._hook_entry(r_check.partition_id, r_check."offset");
-    v_soon timestamptz := least(r_check.due_at, clock_timestamp() + interval '1 second'); -- for what alerts no watcher
+    v_soon timestamptz := least(r_check.due_at, clock_timestamp() + interval '1 second'); -- for a wait whose end requests no check
 BEGIN
     r_check.watched_id := r_status.partition_id;
     r_check.watched_offset := r_status."offset";
     r_check.deadlocked_queue_id := NULL;
     IF (r_status.state IN ('canceling', 'canceled')) IS NOT TRUE THEN -- it has completed, or has been redriven or deleted
+        -- The children of a deleted job are still canceled.
         INSERT INTO queen.job_checks (partition_id, "offset", cancels)
         SELECT r_check.partition_id, r_check."offset", true
         WHERE coalesce(r_status.state, 'unknown') = 'unknown' AND queen._has_spawns(ROW(r_check.partition_id, r_check."offset"));
@@ -149,7 +157,7 @@ BEGIN
     ELSIF queen._is_journal_in_use(r_check.partition_id, r_check."offset") THEN -- phase 2
         r_check.due_at := v_soon;
     ELSIF queen._cancel_children(r_check.partition_id, r_check."offset") THEN -- phase 3
-        r_check.due_at := clock_timestamp();
+        r_check.due_at := clock_timestamp(); -- more may be left to cancel
     ELSIF queen._count_awaited_children(r_check.partition_id, r_check."offset") > 0 THEN
         r_check.due_at := clock_timestamp() + interval '1 minute'; -- _check_job requests it earlier
     ELSE -- phases 4 and 5
@@ -212,7 +220,8 @@ BEGIN
         r_hook.state := 'canceling';
     END IF;
     -- The cancellation ends if the hook's job has ended for good or there is none, and also if it need not wait for that job.
-    IF (queen._is_holding(r_hook.state) OR r_hook.dead_letter_id IS NOT NULL AND r_hook.state = 'dead_letter') IS NOT TRUE THEN
+    -- _is_holding is true for the unfinished states, and a dead letter that still exists can be redriven.
+    IF (queen._is_holding(r_hook.state) OR (r_hook.dead_letter_id IS NOT NULL AND r_hook.state = 'dead_letter')) IS NOT TRUE THEN
         PERFORM queen._end_deferral(r_check);
         RETURN NULL;
     ELSIF r_status.state = 'canceled' OR NOT queen._awaits_cancel_hook(r_queue.id) THEN
@@ -222,6 +231,7 @@ BEGIN
         RETURN r_check;
     END IF;
     -- No watcher is alerted if a canceled hook's lease or children end, its dead letter or queue is deleted, or the definition changes.
+    -- So look again in a minute, or after the usual delay if that is shorter and the hook's job is canceling.
     r_check.due_at := least(CASE WHEN r_hook.state = 'canceling' THEN r_check.due_at END, clock_timestamp() + interval '1 minute');
     r_check.deadlocked_queue_id := CASE WHEN r_hook.state = 'dead_letter' THEN r_queue.id END;
     -- Retention keeps a job that its group has not passed, so the request is free to watch the hook's job.
@@ -240,6 +250,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_reference text;
 BEGIN
+    -- The hook's job gets a new id, and the reference, payload and headers of the canceled job.
     SELECT queen._enqueue_hook(r_queue, '.on_cancel', gen_random_uuid(),
         queen._encode_reference(r_queue.name, queen._partition_name(r_status.partition_id),
             queen._id_at(r_status.partition_id, 0, r_status."offset"), r_status."offset", p_deliver_at => NULL),

@@ -10,7 +10,8 @@
 CREATE OR REPLACE FUNCTION queen._is_caught(p_partition_id uuid, p_offset bigint, p_depth integer DEFAULT 0) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    -- Release 8 has let several parents share a child.
+    -- The requests that watch the dead letter lead to its spawns. Release 8 has let several parents share a child, and all must
+    -- have caught the failure.
     RETURN (
         SELECT bool_and(CASE
             -- The parent's last wait for the spawn has ended, and has not ended the parent's run.
@@ -61,6 +62,7 @@ LANGUAGE sql STABLE AS $$
 $$;
 
 -- Returns replays in which those of caught children have the result caught.
+-- A replay is a dead letter on its way through a redrive.
 CREATE OR REPLACE FUNCTION queen._keep_caught(p_replays queen._replay[]) RETURNS queen._replay[]
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
@@ -89,6 +91,7 @@ BEGIN
     RETURN (
         SELECT coalesce(sum(spawn.letters), 0)
         FROM (
+            -- Group the children by their spawns, and take one dead letter of each group as its example.
             SELECT count(*) AS letters, (array_agg(letter.id))[1] AS id
             FROM unnest(p_ids) given (id) CROSS JOIN LATERAL (
                 SELECT x.id, x.caught, ARRAY(

@@ -41,6 +41,7 @@ BEGIN
     END IF;
     IF r_status.state NOT IN ('completed', 'dead_letter', 'canceled', 'unknown') OR r_status.output_pending OR r_check.needs_key THEN
         -- The child is unfinished, perhaps again after a redrive.
+        -- Check it no later than its expiry.
         r_check.due_at := least(r_check.due_at, CASE WHEN r_status.expires_at > now() THEN r_status.expires_at END);
         PERFORM queen._copy_result(v_tenant, r_child, r_status, 'unfinished') WHERE r_child.state <> 'unfinished';
     ELSE
@@ -66,6 +67,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_output text := CASE WHEN p_state = 'completed' AND r_status.output_error IS NULL
         THEN coalesce(r_status.output::text, 'null') END;
+    -- A completed child has an error if its output could not be stored, and a canceled one only if it has expired.
     v_error text := CASE p_state WHEN 'completed' THEN r_status.output_error WHEN 'dead_letter' THEN r_status.last_error
         WHEN 'canceled' THEN CASE WHEN r_status.expired THEN r_status.last_error END END;
     v_encrypted boolean := false;
@@ -77,6 +79,7 @@ BEGIN
             AND (r_child.output IS NOT NULL OR EXISTS (
                 SELECT FROM queen._named_queue(p_tenant_id, r_status.queue) q WHERE q.encryption_enabled));
     END IF;
+    -- The values are the changes to the spawn's counts. failed is -1 if a dead letter has been redriven.
     INSERT INTO queen.job_child_counts AS n (partition_id, "offset", name, output_bytes, completed, failed, ended_at)
     VALUES (r_child.partition_id, r_child."offset", r_child.name, queen._value_bytes(nullif(v_output, 'null'), v_encrypted),
         (p_state = 'completed')::integer,
@@ -88,7 +91,7 @@ BEGIN
         failed = n.failed + excluded.failed,
         ended_at = greatest(n.ended_at, excluded.ended_at)
     RETURNING n.output_bytes INTO v_spawn_bytes;
-    IF v_spawn_bytes > 16777216 AND v_output <> 'null' THEN
+    IF v_spawn_bytes > 16777216 AND v_output <> 'null' THEN -- the child stays completed, but loses its output
         v_output := NULL;
         v_error := 'the outputs of the children have more than 16 MiB in all';
         v_encrypted := false;

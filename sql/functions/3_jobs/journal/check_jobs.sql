@@ -28,7 +28,7 @@ BEGIN
         FROM queen._journal_messages(r_check.partition_id, r_check."offset") message
         CROSS JOIN LATERAL (
             SELECT g.name FROM queen._owner(message.partition_id) o, queen._task_group(o.queue_id) g (name)
-            -- _message_jobs would follow all later redrives from each of these.
+            -- Skip the messages that have been redriven or deleted, because _message_jobs would follow all later redrives from each.
             WHERE g.name IS NULL OR (
                 SELECT s.state FROM queen._states(message.partition_id, g.name, message.at, message.at, now()) s
             ) NOT IN ('redriven', 'unknown')
@@ -40,7 +40,7 @@ BEGIN
         r_check.cancels := r_check.cancels OR r_status.state = 'canceled';
         v_is_canceling := v_is_canceling OR r_status.state = 'canceling';
         v_is_deferred := v_is_deferred
-            OR r_status.state = 'canceling' AND queen._is_deferred(r_status.partition_id, r_status.consumer_group, r_status."offset");
+            OR (r_status.state = 'canceling' AND queen._is_deferred(r_status.partition_id, r_status.consumer_group, r_status."offset"));
         CONTINUE WHEN r_status.state NOT IN ('pending', 'running', 'retrying', 'canceling');
         r_check.watched_id := r_status.partition_id;
         r_check.watched_offset := r_status."offset";
@@ -59,7 +59,7 @@ BEGIN
         r_check.due_at := now() + interval '1 hour'; -- _check_cancellation cancels the children when the handler has ended
     ELSIF v_is_canceling THEN
         IF queen._cancel_children(r_check.partition_id, r_check."offset") THEN
-            r_check.due_at := clock_timestamp();
+            r_check.due_at := clock_timestamp(); -- more may be left to cancel
         END IF;
     ELSIF v_must_repeat THEN
         NULL; -- after the delay that _run_check has set
@@ -87,6 +87,7 @@ BEGIN
     IF r_status."offset" <= r_delivery.batch_end THEN
         -- The job is leased, so its postponement may be on the way. Its status would not tell, inside an ordered batch.
         RETURN false;
+    -- Wake a postponed job that has a wait which is over. A sleep needs no waking, because its postponement ends with it.
     ELSIF queen._is_postponed(r_status.run_at, r_delivery.lease_acquired_at, r_delivery.last_error_at, clock_timestamp())
         AND EXISTS (
         SELECT FROM queen.job_journal w
@@ -95,7 +96,7 @@ BEGIN
         PERFORM FROM queen.log_consumers x
         WHERE x.partition_id = r_status.partition_id AND x.consumer_group = r_status.consumer_group FOR UPDATE SKIP LOCKED;
         IF NOT FOUND THEN
-            RETURN false;
+            RETURN false; -- another transaction has the cursor
         END IF;
         PERFORM queen._end_backoff(r_status.partition_id, r_status.consumer_group, r_status."offset", r_status.run_at),
             queen._record_task_event(o.queue_id, 'changed')
@@ -116,9 +117,9 @@ LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     r_check.due_at := clock_timestamp();
     IF (CASE WHEN r_check.cancels THEN queen._cancel_children(r_check.partition_id, r_check."offset") END) THEN
-        RETURN r_check;
+        RETURN r_check; -- more may be left to cancel
     END IF;
-    -- A signal may have committed after the job's deletion.
+    -- If the job has been deleted, delete its journal again, because a signal may have committed after that.
     PERFORM queen._forget_references_to(ARRAY[r_check.partition_id], ARRAY[r_check."offset"]);
     IF EXISTS (SELECT FROM queen.job_journal e WHERE e.partition_id = r_check.partition_id AND e."offset" = r_check."offset"
         AND e.kind IN ('spawn', 'rewind')) THEN
@@ -155,7 +156,7 @@ BEGIN
                 SELECT x.ctid FROM queen.job_checks x
                 WHERE x.partition_id = p_partition_id AND x."offset" = p_offset AND x.name = c.name AND x.item = c.item
                 FOR UPDATE SKIP LOCKED) w
-            WHERE c.state <> 'completed'))
+            WHERE c.state <> 'completed')) -- a completed child has no request left
     )
     SELECT count(*) INTO v_deleted FROM children;
     IF v_deleted = 1000 THEN
@@ -179,6 +180,7 @@ DECLARE
         SELECT e.ctid FROM queen.job_journal e
         WHERE e.partition_id = r_check.partition_id AND e."offset" = r_check."offset" FOR UPDATE SKIP LOCKED);
 BEGIN
+    -- While the timer exists, check again a minute after it is due. Without it, due_at is NULL. An index has the hash of the id.
     r_check.due_at := (
         SELECT greatest(t.fire_at, now()) + interval '1 minute'
         FROM (

@@ -25,6 +25,7 @@ DECLARE
     v_document json := queen._entry_document(r_wait);
 BEGIN
     RETURN coalesce((
+        -- Append the member in place of the closing brace. HAVING leaves no row if an output is missing.
         SELECT (left(v_document::text, -1) || ',"outputs":[' || string_agg(c.output, ',' ORDER BY c.item) || ']}')::json
         FROM queen.job_children c
         WHERE c.partition_id = r_wait.partition_id AND c."offset" = r_wait."offset" AND c.name = r_wait.name AND c.item <= 100

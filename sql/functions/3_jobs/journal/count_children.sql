@@ -16,6 +16,7 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._count_awaited_children(p_partition_id uuid, p_offset bigint) RETURNS bigint
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
+    -- The unfinished children, or if there are none, those with a request to cancel or redrive them.
     RETURN coalesce((
         SELECT nullif(sum(c.unfinished), 0) FROM queen.job_spawns s, queen._child_counts(s.partition_id, s."offset", s.name) c
         WHERE s.partition_id = p_partition_id AND s."offset" = p_offset), (
@@ -27,6 +28,8 @@ END $$;
  * Counts the unfinished jobs that a cancellation of the children of some spawns would reach, at any depth, as the latest checks
  * have found them. It leaves out those in p_counted.
  *
+ * p_counted has the jobs that a bulk action cancels anyway.
+ *
  * Bounds:    the children in p_counted and of each spawn that it reaches. It looks for further spawns in up to 100,000 of them.
  */
 CREATE OR REPLACE FUNCTION queen._count_following(p_tenant_id uuid, p_spawns queen.job_spawns[], p_counted queen._job_run[] DEFAULT '{}')
@@ -34,6 +37,8 @@ RETURNS bigint
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN (
+        -- Collect the spawns at all depths: from a spawn to its children, to the message that each one's request watches, to that job's
+        -- journal and its spawns. Only a child in a queue with journals can have any.
         WITH RECURSIVE spawn AS (
             SELECT parent.partition_id, parent."offset", parent.name, parent.queue FROM unnest(p_spawns) parent
             UNION
@@ -54,6 +59,7 @@ BEGIN
                 SELECT * FROM queen.job_spawns x
                 WHERE x.partition_id = journal.partition_id AND x."offset" = journal."offset" OFFSET 0) next_spawn
         )
+        -- Count their children, except those whose requests watch a message of p_counted.
         SELECT count(*) FROM (
             SELECT parent.partition_id, parent."offset", parent.name, child.item FROM spawn parent CROSS JOIN LATERAL (
                 SELECT child.item FROM queen.job_children child

@@ -13,9 +13,11 @@ DECLARE
         FROM queen._segment_at(p_partition_id, p_offset) s);
 BEGIN
     RETURN QUERY
+    -- The message itself, and in an ordered queue all later ones of its partition.
     (SELECT * FROM queen._watchers(p_partition_id, p_offset, CASE WHEN r_queue.ordered THEN 9223372036854775807 ELSE p_offset END) w
      WHERE w.item > 0 LIMIT 100)
     UNION ALL
+    -- The children that are timers because they wait for its unique key.
     SELECT w.* FROM (
         SELECT queen._job_hash(t.tenant_id, t.queue, t.partition, t.transaction_id) AS hash FROM queen.log_timers t
         WHERE t.tenant_id = r_queue.tenant_id AND t.queue = r_queue.name AND t.unique_key = v_key
@@ -34,6 +36,7 @@ CREATE OR REPLACE FUNCTION queen._is_deadlocked(r_check queen.job_checks) RETURN
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN (
+        -- is_start is true if the search has come back to the check's own job.
         WITH RECURSIVE waiting (partition_id, at, is_start) AS (
             SELECT r_check.watched_id, r_check.watched_offset, false
             UNION

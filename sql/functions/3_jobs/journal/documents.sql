@@ -18,6 +18,7 @@ LANGUAGE sql STABLE AS $$
 $$;
 
 -- Returns an object without its null members, and with one more unless p_value is NULL. That keeps its text and its own nulls.
+-- It cuts off the closing brace to append the member, because json_strip_nulls would also strip the nulls inside the value.
 CREATE OR REPLACE FUNCTION queen._with_json_member(p_object json, p_name text, p_value text) RETURNS json
 LANGUAGE sql STABLE AS $$
     SELECT CASE WHEN p_value IS NULL THEN json_strip_nulls(p_object)

@@ -1,4 +1,7 @@
+-- Adding entries to a journal, and its limits: 10,000 entries, 1 MiB for a value, and 16 MiB for all values.
+
 -- Returns the size of a value before its encryption. An envelope has some 200 bytes of its own, and is in base64.
+-- It subtracts 300 so as not to overestimate, and four characters of base64 hold three bytes.
 CREATE OR REPLACE FUNCTION queen._value_bytes(p_value text, p_encrypted boolean) RETURNS integer
 LANGUAGE sql IMMUTABLE AS $$
     SELECT coalesce(CASE WHEN p_encrypted THEN greatest(octet_length(p_value) - 300, 0) / 4 * 3 ELSE octet_length(p_value) END, 0)
@@ -42,7 +45,7 @@ BEGIN
         PERFORM queen._raise('QN409', format('the queue is encrypted, so a %s in a transaction must have the value null', p_kind), 'value');
     ELSIF queen._value_bytes(r_entry.value, r_entry.encrypted) > 1048576 THEN
         PERFORM queen._raise('QN413', format('the value of %s %s is larger than 1 MiB', p_kind, to_json(p_name)), 'value');
-    ELSIF strpos(r_entry.value, E'\\u') > 0 THEN
+    ELSIF strpos(r_entry.value, E'\\u') > 0 THEN -- only an escape can be an unpaired surrogate
         PERFORM queen._check_surrogates(ARRAY[p_value]);
     END IF;
     RETURN r_entry;
@@ -67,8 +70,9 @@ BEGIN
     IF (p_call BETWEEN 0 AND 1000000) IS NOT TRUE THEN
         PERFORM queen._raise('QN400', 'call must be from 0 to 1000000', 'call');
     ELSIF p_call > 0 THEN
-        RETURN p_call - (p_kind = 'patch')::integer;
+        RETURN p_call - (p_kind = 'patch')::integer; -- one less for a patch
     END IF;
+    -- The highest number so far, plus 1 unless the entry is sent to the job.
     RETURN (NOT queen._is_sent(p_kind))::integer + coalesce((
         SELECT queen._call_of(e) FROM queen.job_journal e
         WHERE e.partition_id = p_partition_id AND e."offset" = p_offset AND e.position > 0
@@ -88,6 +92,7 @@ BEGIN
     SELECT e.position, e.total_bytes INTO r_entry.position, r_entry.total_bytes FROM queen.job_journal e
     WHERE e.partition_id = p_partition_id AND e."offset" = p_offset AND e.position > 0
     ORDER BY e.position DESC LIMIT 1;
+    -- Count at every hundredth entry, and for a value of more than 16 KiB. The step's own earlier row is about to be replaced.
     IF r_entry.position % 100 = 0 OR p_bytes > 16384 THEN
         SELECT greatest(r_entry.position, count(*)), greatest(r_entry.total_bytes, sum(queen._value_bytes(e.value, e.encrypted)))
         INTO r_entry.position, r_entry.total_bytes FROM queen.job_journal e
@@ -133,11 +138,13 @@ BEGIN
         reopened, kind, name, state, error, value, call_number)
     VALUES (r_entry.partition_id, r_entry."offset", r_entry.created_at, r_entry.ended_at, r_entry.until,
         r_entry.number, r_entry.position, r_entry.total_bytes, r_entry.encrypted,
-        false, r_entry.kind, r_entry.name, r_entry.state, r_entry.error, r_entry.value,
+        false, -- reopened
+        r_entry.kind, r_entry.name, r_entry.state, r_entry.error, r_entry.value,
         queen._call_number(p_partition_id, p_offset, r_entry.kind, p_call))
     ON CONFLICT DO NOTHING;
     IF NOT FOUND THEN
-        -- The position of an open entry from release 9 counts signals too, so it could exceed the numbers of the next calls.
+        -- The entry exists. If it has not ended and is from release 9, it has no call_number, so give it one. Its position would
+        -- count instead, which includes signals, and so could exceed the numbers of the next calls.
         UPDATE queen.job_journal e SET call_number = p_call
         WHERE p_call > 0 AND e.partition_id = p_partition_id AND e."offset" = p_offset
           AND e.kind = r_entry.kind AND e.name = r_entry.name
@@ -154,7 +161,9 @@ CREATE OR REPLACE FUNCTION queen._add_unlisted_entry(p_partition_id uuid, p_offs
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     INSERT INTO queen.job_journal (partition_id, "offset", created_at, number, position, total_bytes, encrypted, reopened, kind, name, state)
-    VALUES (p_partition_id, p_offset, clock_timestamp(), 0, 0, 0, false, false, p_kind, p_name, 'started')
+    VALUES (p_partition_id, p_offset, clock_timestamp(),
+        0, 0, 0, false, false, -- number, position, total_bytes, encrypted, reopened
+        p_kind, p_name, 'started')
     ON CONFLICT DO NOTHING;
 END $$;
 

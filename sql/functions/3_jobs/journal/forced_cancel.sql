@@ -15,6 +15,7 @@ DECLARE
         SELECT coalesce(range_agg(queen._just(w.watched_offset)), '{}')
         FROM queen._watchers(p_partition_id, lower(p_offsets), upper(p_offsets) - 1) w WHERE w.item = 0 AND w.name = 'on_cancel');
 BEGIN
+    -- Force the jobs that are canceled already and have been delivered, and request the check of each one that this changes.
     WITH forced AS (
         INSERT INTO queen.log_cancellations AS stored (partition_id, "offset", queue_id, consumer_group, canceled_at, mode)
         SELECT p_partition_id, delivered.at, p_queue_id, v_group, canceled.at, 'forced'
@@ -54,6 +55,7 @@ BEGIN
     PERFORM FROM queen._journal_owner(r_check.partition_id, r_check."offset") o,
         queen.cancel_job_v2(p_hook, p_force => true, p_tenant_id => o.tenant_id)
     WHERE p_hook IS NOT NULL;
+    -- Cancel again each child whose message has a cancellation, for all groups ('') or for that of a task. That forces it.
     INSERT INTO queen.job_checks (partition_id, "offset", name, item, cancels)
     SELECT DISTINCT child.partition_id, child."offset", child.name, child.item, true FROM queen.job_checks child
     WHERE child.partition_id = r_check.partition_id AND child."offset" = r_check."offset" AND (child.item > 0) IS TRUE

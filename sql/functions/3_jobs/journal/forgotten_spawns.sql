@@ -11,7 +11,8 @@ CREATE OR REPLACE FUNCTION queen._forget_spawn(r_spawn_entry queen.job_journal) 
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     INSERT INTO queen.job_journal (partition_id, "offset", created_at, number, position, total_bytes, encrypted, reopened, kind, name, state)
-    VALUES (r_spawn_entry.partition_id, r_spawn_entry."offset", clock_timestamp(), 0, 0, 0, false, false,
+    VALUES (r_spawn_entry.partition_id, r_spawn_entry."offset", clock_timestamp(),
+        0, 0, 0, false, false, -- number, position, total_bytes, encrypted, reopened
         'rewind', r_spawn_entry.name, 'waiting');
     INSERT INTO queen.job_checks (partition_id, "offset", name) VALUES (r_spawn_entry.partition_id, r_spawn_entry."offset", 'rewind');
 END $$;
@@ -56,7 +57,7 @@ BEGIN
             -- The spawn is gone, so the check of the job can wake it.
             INSERT INTO queen.job_checks (partition_id, "offset") VALUES (r_check.partition_id, r_check."offset");
         END IF;
-        r_check.due_at := clock_timestamp();
+        r_check.due_at := clock_timestamp(); -- this call has done some work, so the next follows at once
         RETURN r_check;
     END LOOP;
     RETURN CASE WHEN v_awaits_children THEN r_check END;
@@ -73,7 +74,8 @@ BEGIN
 END $$;
 
 /*
- * Deletes rows of a spawn, and reports whether none is left. The dead letters of its children stay caught.
+ * Deletes rows of a spawn, and reports whether none is left. It marks the dead letters of its children as caught, so that
+ * a bulk redrive still leaves them out (caught_children.sql).
  *
  * Locks:     those rows; the dead letters SKIP LOCKED.
  * Bounds:    1,000 children.
@@ -104,7 +106,7 @@ BEGIN
         SELECT l.ctid FROM watches w CROSS JOIN LATERAL (
             SELECT x.ctid FROM queen.log_dlq x WHERE x.partition_id = w.watched_id AND x."offset" = w.watched_offset AND x.caught IS NULL
             FOR NO KEY UPDATE SKIP LOCKED) l
-        WHERE w.watched_offset >= 0));
+        WHERE w.watched_offset >= 0)); -- a message, not the dead letter of a timer
     IF cardinality(v_items) = 1000 THEN
         RETURN false;
     END IF;
@@ -131,7 +133,7 @@ BEGIN
         SELECT FROM queen.job_journal e
         WHERE e.partition_id = r_job.journal_id AND e."offset" = r_job.journal_offset
           AND e.state = 'waiting' AND (e.kind = 'rewind') IS TRUE)
-        THEN 3600000 ELSE 0 END;
+        THEN 3600000 ELSE 0 END; -- an hour
 END $$;
 
 /*
@@ -154,6 +156,7 @@ BEGIN
     LOOP
         EXIT WHEN NOT queen._cancel_children(r_job.journal_id, r_job.journal_offset, p_name);
     END LOOP;
+    -- Run the checks that those cancellations have requested, before the children's rows are deleted.
     PERFORM queen._run_check(x) FROM queen.job_checks x
     WHERE x.partition_id = r_job.journal_id AND x."offset" = r_job.journal_offset
       AND x.name = p_name COLLATE "C" AND (x.item > 0 AND x.cancels) IS TRUE;

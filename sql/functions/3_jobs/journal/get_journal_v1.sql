@@ -16,7 +16,7 @@ LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
-    -- A page ends with a call and a position.
+    -- The cursor is the call and the position of the previous page's last entry, as in 12.15.
     v_call integer := queen._page_start(split_part(p_after, '.', 1), p_limit);
     v_position integer := queen._page_start(regexp_replace(p_after COLLATE "C", '^[0-9]*[.]?', ''), p_limit);
     r_place queen.job_journal := queen._signal_place(v_tenant, queen._job_status(v_tenant, p_reference, p_group => NULL));
@@ -29,6 +29,7 @@ BEGIN
         SELECT * FROM queen.job_journal x
         WHERE x.partition_id = r_place.partition_id AND x."offset" = r_place."offset" AND x.position > 0
           AND (queen._call_of(x), x.position) > (v_call, v_position)
+          -- The dead letters of a partition's timers share the offset -1, and number tells their signals apart.
           AND (r_place."offset" <> -1 OR x.number = r_place.number)
         ORDER BY queen._call_of(x), x.position
     LOOP

@@ -23,6 +23,7 @@ BEGIN
         CROSS JOIN LATERAL queen._owner(message.partition_id) owner
         CROSS JOIN LATERAL queen._message_jobs(message.partition_id, message.at, p_id => NULL,
             p_group => queen._task_group(owner.queue_id), p_now => clock_timestamp()) status
+        -- The latest message is the one that has not been redriven.
         WHERE (
             SELECT true FROM queen.log_redrives x
             WHERE x.origin_partition_id = message.partition_id AND x.origin_offset = message.at
@@ -31,6 +32,7 @@ BEGIN
 END $$;
 
 -- Returns the place that a check must watch to learn of a job's end: its message, or else its timer.
+-- A timer is watched as (_timer_place, its _job_hash), and the dead letter of a timer as (its partition, -1).
 CREATE OR REPLACE FUNCTION queen._watched_place(p_tenant_id uuid, r_status queen.job_row_v2) RETURNS queen._journal_key
 LANGUAGE plpgsql STABLE AS $$
 BEGIN

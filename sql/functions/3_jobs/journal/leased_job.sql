@@ -30,8 +30,9 @@ BEGIN
     SELECT q.id, q.encryption_enabled, q.has_journals, q.has_emitted INTO r_queue FROM queen.queues q
     WHERE q.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = p_partition_id)
       AND (q.tenant_id = r_job.tenant_id AND q.deleted_at IS NULL) IS TRUE
+      -- At the time -infinity, no lease has expired.
       AND EXISTS (SELECT FROM queen._live_delivery(p_partition_id, r_job.consumer_group, p_offset, p_lease_id, '-infinity'));
-    IF NOT FOUND OR r_job.canceled AND (queen._hook_entry(r_job.journal_id, r_job.journal_offset)).state IS NOT NULL THEN
+    IF NOT FOUND OR (r_job.canceled AND (queen._hook_entry(r_job.journal_id, r_job.journal_offset)).state IS NOT NULL) THEN
         PERFORM queen._raise('QN409', 'invalid or expired lease', 'leaseId');
     ELSIF NOT r_queue.has_journals THEN
         UPDATE queen.queues q SET has_journals = true WHERE q.id = r_queue.id AND NOT q.has_journals;

@@ -2,6 +2,9 @@
  * Begins a wait, or records how it has ended. A patch is a wait that ends at once, with its answer as the value. mailbox.sql
  * describes the waits of a mailbox.
  *
+ * p_number tells repeated waits with one name apart, from 0. p_call is the wait's place among the calls of the job's function, from 1, or
+ * 0 if that is unknown. The result's postponeMs is 0 if the wait has ended, and otherwise from 1 ms to a year.
+ *
  * Locks:     _journal_lock in shared mode (see _leased_job), and exclusively for a patch or a mailbox_close; the entry; then
  *            the mailbox's values, or the job's cursor or open message. Waits at most 5 s for each.
  * Isolation: READ COMMITTED.
@@ -35,6 +38,7 @@ BEGIN
     r_wait.number := p_number;
     r_wait.state := 'waiting';
     r_wait.created_at := clock_timestamp();
+    -- 1e14 ms, some 3,000 years, keeps the sum from overflowing. _check_wait refuses any such time.
     r_wait.until := coalesce(p_until,
         CASE WHEN p_timeout_ms IS NOT NULL THEN r_wait.created_at + least(p_timeout_ms, 1e14)::float8 * interval '1 ms' END);
     PERFORM queen._check_wait(r_job, r_wait, p_timeout_ms, p_until);
@@ -43,6 +47,7 @@ BEGIN
             PERFORM queen._raise('QN400', 'a patch needs call, which tells how far the run has come', 'call');
         END IF;
         r_wait.state := 'completed';
+        -- The job takes the new branch unless an earlier run has got beyond this call.
         r_wait.value := to_json(NOT queen._has_passed(r_job, p_call));
     ELSIF v_uses_mailbox THEN
         PERFORM queen._begin_mailbox_call(r_job, r_wait);
@@ -78,7 +83,7 @@ BEGIN
               AND e.number = r_wait.number;
         ELSIF v_is_new THEN
             PERFORM queen._reset_attempts(r_job);
-            -- The check looks for a deadlock.
+            -- A new wait for children requests a check of the job, which looks for a deadlock.
             INSERT INTO queen.job_checks (partition_id, "offset")
             SELECT r_job.journal_id, r_job.journal_offset WHERE r_wait.kind = 'child_wait';
         END IF;
@@ -108,11 +113,11 @@ BEGIN
         PERFORM queen._raise('QN400', 'kind must be sleep, signal_wait, child_wait, patch, mailbox_wait or mailbox_close', 'kind');
     ELSIF r_wait.kind = 'patch' AND (r_wait.number <> 0 OR r_wait.until IS NOT NULL) THEN
         PERFORM queen._raise('QN400', 'a patch has no number, timeoutMs or until', 'kind');
-    ELSIF (r_wait.number = 0 OR r_wait.number > 0 AND r_wait.kind <> 'sleep') IS NOT TRUE THEN
+    ELSIF (r_wait.number = 0 OR (r_wait.number > 0 AND r_wait.kind <> 'sleep')) IS NOT TRUE THEN
         PERFORM queen._raise('QN400', 'number must not be negative, and must be 0 for a sleep', 'number');
     ELSIF p_timeout_ms < 0 THEN
         PERFORM queen._raise('QN400', 'timeoutMs must not be negative', 'timeoutMs');
-    ELSIF num_nonnulls(p_timeout_ms, p_until) > 1 OR r_wait.kind = 'sleep' AND r_wait.until IS NULL THEN
+    ELSIF num_nonnulls(p_timeout_ms, p_until) > 1 OR (r_wait.kind = 'sleep' AND r_wait.until IS NULL) THEN
         PERFORM queen._raise('QN400', 'a wait can have either timeoutMs or until, and a sleep needs one', 'timeoutMs');
     ELSIF r_wait.until >= '2200-01-01Z' OR r_wait.until = '-infinity' THEN
         PERFORM queen._raise('QN400', format('the wait %s must end before the year 2200', to_json(r_wait.name)),
@@ -126,6 +131,7 @@ BEGIN
     ELSIF r_wait.kind = 'child_wait' AND EXISTS (
         SELECT FROM queen._child_counts(r_job.journal_id, r_job.journal_offset, r_wait.name) c, queen._held_queue(r_job) q
         WHERE q.ordered AND q.name = c.task COLLATE "C" AND c.unfinished > 0)
+        -- Only a new wait is refused.
         AND NOT EXISTS (
             SELECT FROM queen._entry(r_job.journal_id, r_job.journal_offset, r_wait.kind, r_wait.name, r_wait.number)) THEN
         PERFORM queen._raise('QN400', format('the job cannot wait for the children %s, because they are jobs of its own ordered task, '

@@ -12,7 +12,7 @@ LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_timeout text;
-    r_step queen.step_row := ROW(0, true);
+    r_step queen.step_row := ROW(0, true); -- worked, done
 BEGIN
     PERFORM queen._require_whole_server(), queen._require_read_committed();
     IF (p_max_rows > 0) IS NOT TRUE THEN
@@ -23,6 +23,7 @@ BEGIN
         BEGIN
             r_step.worked := queen._run_checks(p_max_rows, p_separately => false);
         EXCEPTION WHEN OTHERS THEN
+            -- A check has failed, so run each in its own subtransaction.
             -- Fewer, because more than 64 subtransactions slow down every other session.
             r_step.worked := queen._run_checks(least(p_max_rows, 25), p_separately => true);
         END;

@@ -3,6 +3,9 @@
  * run. With p_step, it returns only that step, and leaves the marks. From now on the job cannot expire, whatever postpones
  * it.
  *
+ * In the result, entries has those that have ended, and retrying all others, including waits and spawns. emitted names the steps whose
+ * values must be retracted. journalId is the same in every run, until the job is rewound.
+ *
  * Locks:     _journal_lock in shared mode (see _leased_job), the job's expiry and the marked entries; then the entries of
  *            forgotten spawns, or with p_step the job's cursor or open message. Waits at most 5 s for each.
  * Bounds:    the journal, and 8 MiB of the outputs of children.
@@ -51,6 +54,7 @@ BEGIN
         FOR r_entry IN
             SELECT * FROM queen.job_journal e
             WHERE e.partition_id = r_job.journal_id AND e."offset" = r_job.journal_offset AND NOT queen._is_sent(e.kind)
+              -- Leave out the markers, and the steps that have committed by themselves.
               AND NOT (e.state IN ('waiting', 'started') AND e.kind IN ('step', 'hook', 'rewind', 'mailbox_end'))
         LOOP
             v_bytes := CASE WHEN r_entry.kind = 'child_wait' THEN queen._inline_bytes(r_entry) END;
@@ -58,7 +62,7 @@ BEGIN
                 v_unfinished := array_append(v_unfinished, queen._entry_document(r_entry));
             ELSIF r_entry.kind = 'mailbox_close' THEN
                 v_ended := array_append(v_ended, queen._document_with_values(r_entry));
-            ELSIF v_bytes <= v_free_bytes THEN
+            ELSIF v_bytes <= v_free_bytes THEN -- a wait for children whose outputs still fit
                 v_free_bytes := v_free_bytes - v_bytes;
                 v_ended := array_append(v_ended, queen._document_with_outputs(r_entry));
             ELSE

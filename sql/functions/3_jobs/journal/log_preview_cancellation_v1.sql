@@ -16,6 +16,7 @@ DECLARE
     r_queue queen.queues := (
         SELECT x FROM queen.queues x WHERE x.id = (SELECT n.id FROM queen._named_queue(v_tenant, r_status.queue) n));
 BEGIN
+    -- Such a cancellation reaches no child and runs no hook: the job has completed, or the group is not that of its task.
     IF r_status.state = 'completed' OR p_group <> queen._task_group(r_queue.id) THEN
         r_place := NULL;
     END IF;
@@ -25,6 +26,7 @@ BEGIN
         'runsHook', (r_place.partition_id IS NOT NULL AND queen._has_hook(r_queue, '.on_cancel') AND CASE
             WHEN r_status.state = 'dead_letter' THEN (
                 SELECT queen._cancels_dead_letter(d) FROM queen.log_dlq d WHERE d.id = r_status.dead_letter_id)
+            -- The hook runs only for a job that has been delivered, and not after a forced cancellation.
             WHEN r_status.state IN ('pending', 'running', 'retrying', 'canceling')
                 THEN NOT queen._is_forced(r_place.partition_id, r_place."offset")
                 AND r_status."offset" <@ queen._ever_delivered(r_status.partition_id, r_status.consumer_group,

@@ -2,6 +2,9 @@
  * Records a step for a server, which encrypts the value or error if necessary. A step that has ended gives the job all of
  * its attempts again.
  *
+ * p_error is NULL for a result. p_may_retry and p_retry_limit decide whether an error is final (_error_entry). p_call is the step's place
+ * among the calls of the job's function, from 1, or 0 if that is unknown.
+ *
  * Locks:     _journal_lock in shared mode (see _leased_job), the entry, and after an earlier attempt the job's cursor or
  *            open message; waits at most 5 s for each.
  * Isolation: READ COMMITTED.

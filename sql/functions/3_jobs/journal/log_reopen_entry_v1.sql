@@ -25,8 +25,8 @@ BEGIN
     UPDATE queen.job_journal e SET reopened = true
     WHERE e.partition_id = r_job.journal_id AND e."offset" = r_job.journal_offset
       AND e.kind = p_kind COLLATE "C" AND e.name = p_name COLLATE "C"
-      AND e.number = p_number AND (e.state IN ('timed_out', 'failed') OR e.state = 'completed' AND CASE e.kind
-        WHEN 'signal_wait' THEN true WHEN 'child_wait' THEN (e.value::json ->> 'failed')::integer > 0 END)
+      AND e.number = p_number AND (e.state IN ('timed_out', 'failed') OR (e.state = 'completed' AND CASE e.kind
+        WHEN 'signal_wait' THEN true WHEN 'child_wait' THEN (e.value::json ->> 'failed')::integer > 0 END))
     RETURNING e.state INTO v_state;
     IF p_kind = 'signal_wait' AND v_state = 'completed' THEN
         UPDATE queen.job_journal e SET reopened = true

@@ -42,8 +42,8 @@ DECLARE
     r_job queen._held_job;
     v_jobs queen._new_job[];
     r_spawn queen.job_spawns;
-    v_computes_keys boolean;
-    v_keys uuid[];
+    v_computes_keys boolean; -- the task computes the partition keys, so they do not identify an item
+    v_keys uuid[]; -- of the new jobs in job_child_keys
     v_stored queen.enqueued_job_v2[];
 BEGIN
     IF NOT (queen._is_list(p_payloads) AND queen._is_list(p_items) AND queen._is_list(coalesce(p_keyless_items, '{}'))) THEN
@@ -59,6 +59,7 @@ BEGIN
     ELSIF (p_position = r_spawn.items) IS NOT TRUE THEN
         PERFORM queen._raise('QN400',
             format('position must be %s, the number of items that this lease has sent', r_spawn.items), 'position');
+    -- An earlier pass has recorded items without their partition keys, which a server without p_keyless_items cannot match.
     ELSIF r_spawn.ignores_keys AND r_spawn.pass > 1 AND p_keyless_items IS NULL THEN
         PERFORM queen._raise('QN503', 'a newer server has begun this spawn, and only such a server can resume it');
     ELSE
@@ -92,6 +93,7 @@ BEGIN
           AND e.name = r_spawn.name AND e.number = 0;
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);
+    -- Count the new children. e.item counts from 0.
     RETURN (
         SELECT json_build_object('canceled', r_job.canceled,
             'pushed', count(*) FILTER (WHERE v_jobs[e.item + 1].deliver_at IS NULL),

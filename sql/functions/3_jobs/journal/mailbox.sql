@@ -70,6 +70,8 @@ END $$;
  * Raises QN413 unless a journal, to which a value has just been added, has room for a wait for each unread value and for the
  * entry that closes the mailbox. Senders could otherwise leave the job unable to read what it has accepted.
  *
+ * r_next.position includes the entry that closes the mailbox.
+ *
  * Bounds:    the unread values, if the journal is half full.
  */
 CREATE OR REPLACE FUNCTION queen._check_mailbox_room(r_place queen.job_journal) RETURNS void
@@ -77,7 +79,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_next queen.job_journal := queen._next_entry(r_place.partition_id, r_place."offset", r_place, 0);
 BEGIN
-    IF 2 * r_next.position <= queen._max_entries() THEN
+    IF 2 * r_next.position <= queen._max_entries() THEN -- there is room even if every entry is an unread value
         RETURN;
     END IF;
     IF r_next.position + (SELECT count(*) FROM queen._unread_values(r_place.partition_id, r_place."offset")) > queen._max_entries() THEN
@@ -100,9 +102,10 @@ BEGIN
         END IF;
         PERFORM pg_advisory_xact_lock(queen._journal_lock(r_job.journal_id, r_job.journal_offset));
     ELSIF NOT EXISTS (SELECT FROM queen._entry(r_job.journal_id, r_job.journal_offset, 'mailbox_close', 'close_mailbox', 0)) THEN
-        -- An earlier run may have returned without completing the job.
+        -- The mailbox is open. Remove the mailbox_end of an earlier run, which has returned without completing the job.
         DELETE FROM queen.job_journal e
         WHERE e.partition_id = r_job.journal_id AND e."offset" = r_job.journal_offset AND e.kind = 'mailbox_end';
+    -- The mailbox is closed, so only a wait that has ended before can be repeated.
     ELSIF NOT EXISTS (
         SELECT FROM queen._entry(r_job.journal_id, r_job.journal_offset, r_wait.kind, r_wait.name, r_wait.number) e
         WHERE e.state <> 'waiting') THEN

@@ -34,11 +34,12 @@ BEGIN
             WHERE s.kind = 'spawn' AND s.call < p_call AND NOT s.was_inserted
         )
         SELECT FROM calls, reached_spawns
-        WHERE calls.call >= p_call AND calls.created_at > reached_spawns.ended_at
+        WHERE (calls.call >= p_call AND calls.created_at > reached_spawns.ended_at)
            OR calls.position = 0); -- a step that has committed by itself has no number, and no run gets past it
 END $$;
 
 -- Orders the entries for a rewind: a patch lies between the call whose number it shares and the next one. The function is inlined.
+-- For example, the calls 3 and 4 have the orders 6 and 8, and a patch between them has 7.
 CREATE OR REPLACE FUNCTION queen._rewind_order(r_entry queen.job_journal) RETURNS integer
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT 2 * queen._call_of(r_entry) + (r_entry.kind = 'patch')::integer

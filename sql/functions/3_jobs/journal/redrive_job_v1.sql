@@ -34,6 +34,7 @@ BEGIN
         PERFORM queen._raise('QN409', CASE WHEN r_status.state = 'dead_letter' THEN 'the dead letter of the job has been deleted'
             ELSE format('the job is %s, and only a dead letter can be redriven', r_status.state) END, 'reference');
     END IF;
+    -- Build the result first, because the redrive deletes entries.
     v_forgotten := queen._entries_to_forget(r_place.partition_id, r_place."offset", p_from_step);
     v_spawns := ARRAY(SELECT f.name FROM unnest(v_forgotten) f WHERE f.kind = 'spawn');
     SELECT json_build_object(
@@ -45,7 +46,8 @@ BEGIN
         'redrivenChildren', (
             SELECT count(*) FROM queen.job_children c
             WHERE c.partition_id = r_place.partition_id AND c."offset" = r_place."offset" AND c.state NOT IN ('unfinished', 'completed')
-              AND (c.state = 'dead_letter' OR c.state = 'canceled' AND c.error IS NOT NULL) -- only an expiry leaves an error
+              AND (c.state = 'dead_letter' OR (c.state = 'canceled' AND c.error IS NOT NULL)) -- only an expiry leaves an error
+              -- Its spawn is kept, and the wait for it is forgotten.
               AND c.name <> ALL (v_spawns) AND c.name IN (SELECT f.name FROM unnest(v_forgotten) f WHERE f.kind = 'child_wait')))
     INTO v_result
     FROM (

@@ -9,6 +9,7 @@
 CREATE OR REPLACE FUNCTION queen._entries_to_forget(p_partition_id uuid, p_offset bigint, p_from_step text) RETURNS queen.job_journal[]
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
+    -- Where the rewind begins. All three are NULL in a plain redrive.
     v_from_call integer; -- as _rewind_order counts
     v_from_position integer; -- for signals, which count by their arrival
     v_since timestamptz; -- for a step that has committed by itself, and so has no position
@@ -27,21 +28,22 @@ BEGIN
         -- Only the keys, because a whole row would fetch its value.
         WITH entries AS MATERIALIZED (
             SELECT x.kind, x.name, x.number, x.state, (
-                -- Every redrive forgets these.
+                -- Every redrive forgets the marked entries, the errors of steps that have not ended, and the end of the mailbox.
                 x.reopened OR x.state = 'retrying' OR x.kind = 'mailbox_end'
                 -- The others apply only to a rewind, because their bounds are NULL otherwise.
                 OR x.created_at >= v_since
                 OR CASE WHEN x.kind = 'signal' THEN x.position >= v_from_position ELSE queen._rewind_order(x) >= v_from_call END
-                OR x.kind = 'step' AND x.state = 'started' AND p_from_step IS NOT NULL
-                OR x.kind = 'signal' AND x.name = p_from_step COLLATE "C") IS TRUE AS is_forgotten
+                OR (x.kind = 'step' AND x.state = 'started' AND p_from_step IS NOT NULL) -- it has committed by itself
+                -- The signal of the chosen wait, which can have arrived before that began.
+                OR (x.kind = 'signal' AND x.name = p_from_step COLLATE "C")) IS TRUE AS is_forgotten
             FROM queen.job_journal x
             WHERE x.partition_id = p_partition_id AND x."offset" = p_offset AND x.kind NOT IN ('rewind', 'mailbox_value')
         )
         -- A wait has no copy of its signal's value, so it cannot outlast the signal.
         SELECT f FROM entries entry CROSS JOIN LATERAL queen._entry(p_partition_id, p_offset, entry.kind, entry.name, entry.number) f
         WHERE entry.is_forgotten
-           OR entry.kind = 'signal_wait' AND entry.state = 'completed'
-           AND entry.name IN (SELECT s.name FROM entries s WHERE s.kind = 'signal' AND s.is_forgotten));
+           OR (entry.kind = 'signal_wait' AND entry.state = 'completed'
+           AND entry.name IN (SELECT s.name FROM entries s WHERE s.kind = 'signal' AND s.is_forgotten)));
 END $$;
 
 /*
@@ -67,7 +69,7 @@ BEGIN
         RETURNING d.partition_id, d."offset", d.kind, d.name
     )
     INSERT INTO queen.job_checks (partition_id, "offset", name, item, redriven, redrives)
-    SELECT wait.partition_id, wait."offset", wait.name, child.item, true, true
+    SELECT wait.partition_id, wait."offset", wait.name, child.item, true AS redriven, true AS redrives
     FROM (SELECT DISTINCT * FROM deleted d WHERE d.kind = 'child_wait') wait
     CROSS JOIN LATERAL (
         SELECT x.item FROM queen.job_children x
@@ -94,6 +96,7 @@ BEGIN
             FOR UPDATE SKIP LOCKED)))
     FROM unnest(p_ids) given (id)
     CROSS JOIN LATERAL (
+        -- The dead letter of a timer has the offset -1, and its job has not run.
         SELECT x.partition_id, x."offset" FROM queen.log_dlq x WHERE x.id = given.id AND (x."offset" >= 0) IS TRUE OFFSET 0) letter
     CROSS JOIN LATERAL queen._journal_of(letter.partition_id, letter."offset") journal
     WHERE (SELECT true FROM queen.job_journal e WHERE e.partition_id = journal.partition_id
@@ -134,6 +137,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_totals record;
 BEGIN
+    -- An entry's position is also the count of the entries up to it, and total_bytes the size of their values.
     FOR r_totals IN
         SELECT * FROM (
             SELECT x.ctid AS row_id, x.position, x.total_bytes, rank() OVER written AS entries,
@@ -144,6 +148,7 @@ BEGIN
         WHERE t.entries < t.position OR t.bytes < t.total_bytes
     LOOP
         UPDATE queen.job_journal e
+        -- Without a call_number, the position counts as that, so store it before the position changes.
         SET call_number = queen._call_of(e), position = least(e.position, r_totals.entries),
             total_bytes = least(e.total_bytes, r_totals.bytes)
         WHERE e.ctid = r_totals.row_id;
@@ -156,6 +161,7 @@ LANGUAGE plpgsql STABLE AS $$
 DECLARE
     r_redrive queen.log_redrives;
 BEGIN
+    -- Follow the redrives backward, up to one that was a rewind, or to the job's first message or timer.
     LOOP
         SELECT * INTO r_redrive FROM queen.log_redrives x WHERE x.partition_id = p_partition_id AND x."offset" = p_offset;
         IF r_redrive.rewound OR (r_redrive.origin_offset >= 0) IS NOT TRUE THEN

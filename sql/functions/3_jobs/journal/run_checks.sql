@@ -33,7 +33,7 @@ DECLARE
     v_parents queen._journal_key[]; -- of the checked children
     v_count integer := 0;
 BEGIN
-    -- A loop, so that it can stop at the time limit.
+    -- A loop, so that it can stop at the time limit. The branches are the children, the jobs and the cancellations.
     FOR r_check IN
         (SELECT DISTINCT ON (d.partition_id, d."offset", d.name, d.item) d.*
          FROM (SELECT * FROM queen.job_checks x WHERE x.item > 0 AND x.due_at <= v_now ORDER BY x.due_at LIMIT p_max_rows) d)
@@ -47,6 +47,7 @@ BEGIN
         IF r_check.item = 0 AND r_check.name = 'on_cancel' THEN
             v_cancels_until := coalesce(v_cancels_until, clock_timestamp() + interval '250 ms');
         END IF;
+        -- Skip the rest of a share whose time is up, but always run one check.
         CONTINUE WHEN v_count > 0
             AND clock_timestamp() > coalesce(v_cancels_until, CASE WHEN r_check.item = 0 THEN v_jobs_until ELSE v_children_until END);
         v_count := v_count + 1;
@@ -60,10 +61,11 @@ BEGIN
         BEGIN
             PERFORM queen._run_check(r_check);
         EXCEPTION WHEN OTHERS THEN
-            IF sqlstate <> '55P03' THEN
+            IF sqlstate <> '55P03' THEN -- a lock timeout is expected
                 RAISE WARNING 'the check of the job at offset % of partition % failed, and will be repeated: %',
                     r_check."offset", r_check.partition_id, sqlerrm;
             END IF;
+            -- Delay its requests by their age, within 200 ms and a minute.
             UPDATE queen.job_checks d SET due_at = clock_timestamp() + least(greatest(v_now - d.since, '200 ms'), '1 minute')
             WHERE d.ctid = ANY (ARRAY(
                 SELECT x.ctid FROM queen.job_checks x

@@ -30,7 +30,9 @@ BEGIN
     r_entry.kind := 'mailbox_value';
     r_entry.state := 'unread';
     r_entry.number := r_place.number;
-    IF r_status."offset" IS NOT NULL THEN -- any other job is held, and has not run
+    -- Keep the mailbox from closing, and read the status again under that lock. A job without a message has not run, and
+    -- _hold_for_signal keeps it so.
+    IF r_status."offset" IS NOT NULL THEN
         PERFORM pg_advisory_xact_lock_shared(queen._journal_lock(r_place.partition_id, r_place."offset"));
         r_status := queen._job_status(v_tenant, p_reference, p_group => NULL);
     END IF;

@@ -55,15 +55,18 @@ BEGIN
                coalesce(latest.total_bytes, 0) + octet_length(calls.value) AS total_bytes
         FROM calls
         CROSS JOIN LATERAL (
-            SELECT NOT queen._has_retries(q, 0) AS is_last_attempt
+            SELECT NOT queen._has_retries(q, 0) AS is_last_attempt -- the job has had no failure
             FROM queen.log_open_messages delivery, queen.queues q
             WHERE delivery.partition_id = calls.partition_id
               AND delivery.consumer_group = coalesce(calls.consumer_group, '__QUEUE_MODE__')
               AND delivery."offset" = calls."offset"
               AND q.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = calls.partition_id)
+              -- The job has this lease, and no attempts to reset.
               AND (delivery.lease_id = calls.lease_id COLLATE "C" AND delivery.attempts = 1
                   AND delivery.expiries = 0 AND delivery.last_error IS NULL) IS TRUE
+              -- The queue needs no flag to be set, and no envelope.
               AND (q.tenant_id = p_tenant_id AND q.deleted_at IS NULL AND q.has_journals AND q.encryption_enabled IS NOT TRUE) IS TRUE
+              -- Without a redrive, the journal's key is the message's own place.
               AND NOT EXISTS (SELECT FROM queen.log_redrives r WHERE r.partition_id = calls.partition_id AND r."offset" = calls."offset")
               AND NOT EXISTS (SELECT FROM queen.log_cancellations x WHERE x.partition_id = calls.partition_id AND x."offset" = calls."offset")
             OFFSET 0) job
@@ -71,20 +74,23 @@ BEGIN
             SELECT e.position, e.total_bytes FROM queen.job_journal e
             WHERE e.partition_id = calls.partition_id AND e."offset" = calls."offset" AND e.position > 0
             ORDER BY e.position DESC LIMIT 1) latest ON true
+        -- The call is a valid result, and the only one of its job, so that no two entries get the same position.
         WHERE calls.action = 'record' AND calls.error IS NULL AND calls.calls_of_job = 1 AND calls.call_number BETWEEN 1 AND 1000000
           AND calls.name <> '' AND NOT queen._is_bad_name(calls.name)
+          -- A larger value needs a count of the journal, and an escape needs the test for unpaired surrogates.
           AND octet_length(calls.value) <= 16384 AND strpos(calls.value, E'\\u') = 0
           -- _next_entry counts the journal at every hundredth entry, and the general code enforces its limits.
-          AND (latest.position IS NULL OR latest.position % 100 <> 0 AND latest.position < 10000 AND latest.total_bytes < 16000000)
+          AND (latest.position IS NULL OR (latest.position % 100 <> 0 AND latest.position < 10000 AND latest.total_bytes < 16000000))
     ), stored AS (
         INSERT INTO queen.job_journal (partition_id, "offset", created_at, number, position, total_bytes, encrypted, reopened,
             kind, name, state, value, call_number)
-        SELECT u.partition_id, u."offset", clock_timestamp(), 0, u.position, u.total_bytes, false, false,
-            'step', u.name, 'completed', u.value::json, u.call_number
+        SELECT u.partition_id, u."offset", clock_timestamp(), 0 AS number, u.position, u.total_bytes, false AS encrypted, false AS reopened,
+            'step' AS kind, u.name, 'completed' AS state, u.value::json, u.call_number
         FROM usual u
         ON CONFLICT DO NOTHING
         RETURNING partition_id, "offset"
     )
+    -- Each stored call gets the answer that log_record_result_v1 would give.
     SELECT ARRAY(
         SELECT (
             SELECT json_build_object('record', json_build_object('earlier', NULL, 'canceled', false, 'lastAttempt', u.is_last_attempt,

@@ -34,6 +34,7 @@ BEGIN
 END $$;
 
 -- Returns the child through which a parent would cancel a job, or NULL fields if there is none or it is shared.
+-- Among several, that is the one with the lowest item.
 CREATE OR REPLACE FUNCTION queen._unshared_child(p_tenant_id uuid, p_reference text) RETURNS queen.job_children
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
@@ -48,6 +49,9 @@ END $$;
 
 /*
  * Requests that the job p_holder is shared if it is a child. r_job is its duplicate.
+ *
+ * p_holder is the reference of the job that has the unique key. p_sealed (a server has encrypted the payload) and p_producer_sub (who has
+ * enqueued it) are stored with the timer.
  *
  * Locks:     a new timer.
  */
@@ -64,7 +68,7 @@ BEGIN
     IF v_timer IS NOT NULL THEN
         INSERT INTO queen.job_checks (partition_id, "offset", name, item, timer_reference)
         VALUES (r_child.partition_id, r_child."offset", r_child.name, r_child.item, v_timer);
-        -- The check decides. The timer's own look is a fallback, for a request that is deleted with its child.
+        -- The check decides whether the timer runs. It becomes due in a minute only in case the request is deleted with its child.
         UPDATE queen.log_timers t SET fire_at = clock_timestamp() + interval '1 minute'
         WHERE t.tenant_id = p_tenant_id AND t.queue = p_queue AND t.timer_key = queen._repeat_key(p_holder, 'repeats_child');
     END IF;
@@ -86,20 +90,23 @@ DECLARE
     r_child queen.job_children;
     v_is_canceled boolean;
 BEGIN
-    IF r_timer.key_role IS DISTINCT FROM 'repeats_child' THEN
+    IF r_timer.key_role IS DISTINCT FROM 'repeats_child' THEN -- the timer is gone, or no longer stands for a duplicate
         RETURN;
     END IF;
     r_status := queen._job_status(v_tenant, r_timer.repeated_job, p_group => NULL);
     v_is_canceled := r_status.state IN ('canceling', 'canceled', 'unknown');
+    -- Find the check's child, if it still is the job that was duplicated.
     SELECT x.* INTO r_child FROM queen.job_children x, queen._job_status(v_tenant, x.reference, p_group => NULL) s
     WHERE x.partition_id = r_check.partition_id AND x."offset" = r_check."offset" AND x.name = r_check.name AND x.item = r_check.item
       AND (s.queue, s.partition, s.transaction_id) = (r_status.queue, r_status.partition, r_status.transaction_id);
-    -- A child that still follows its parent has been canceled by other means, which apply to a duplicate too.
+    -- If the parent's cancellation was first, the duplicate runs as a job of its own. A canceled child that still follows its parent
+    -- has been canceled by other means, which apply to a duplicate too.
     IF v_is_canceled AND r_child.follows IS NOT TRUE THEN
         UPDATE queen.log_timers x SET fire_at = clock_timestamp()
         WHERE x.tenant_id = v_tenant AND x.queue = r_timer.queue AND x.timer_key = r_timer.timer_key AND x.key_role = 'repeats_child';
         RETURN;
     END IF;
+    -- Otherwise the child does the duplicate's work, and becomes shared unless it is canceled.
     DELETE FROM queen.log_timers x
     WHERE x.tenant_id = v_tenant AND x.queue = r_timer.queue AND x.timer_key = r_timer.timer_key AND x.key_role = 'repeats_child';
     UPDATE queen.job_children x SET shared = true
@@ -130,7 +137,7 @@ BEGIN
     IF v_tenant IS NULL THEN
         RETURN false;
     END IF;
-    r_status.finished_at := clock_timestamp();
+    r_status.finished_at := clock_timestamp(); -- the only field that _copy_result needs here
     FOREACH r_child IN ARRAY r_shared || ARRAY(
         SELECT x FROM queen._children_of_job(v_tenant, r_shared.reference) x
         WHERE (x.partition_id, x."offset", x.name) = (r_check.partition_id, r_check."offset", r_check.name) AND x.item <> r_check.item
@@ -140,7 +147,7 @@ BEGIN
         DELETE FROM queen.job_checks d
         WHERE d.partition_id = r_child.partition_id AND d."offset" = r_child."offset"
           AND d.name = r_child.name AND d.item = r_child.item
-          AND d.timer_reference IS NULL;
+          AND d.timer_reference IS NULL; -- a request for sharing must still decide about its timer
     END LOOP;
     RETURN true;
 END $$;

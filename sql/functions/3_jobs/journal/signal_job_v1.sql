@@ -25,6 +25,7 @@ BEGIN
         WHERE e.partition_id = r_place.partition_id AND e."offset" = r_place."offset" AND e.kind = 'signal' AND e.name = p_name COLLATE "C"
           AND e.number = r_entry.number AND e.reopened;
     END IF;
+    -- A job that has ended takes no new signal, but one that it has already is still reported as a duplicate.
     IF r_status.state NOT IN ('completed', 'canceled') THEN
         v_is_new := queen._add_entry(r_place.partition_id, r_place."offset", r_entry,
             queen._value_bytes(r_entry.value, r_entry.encrypted), p_call => 0);
@@ -54,10 +55,12 @@ DECLARE
     r_status queen.job_row_v2;
     r_timer queen.log_timers;
 BEGIN
+    -- Lock what stands for the job. If that has gone meanwhile, the job has moved on, so read its status again.
     LOOP
         r_status := queen._job_status(p_tenant_id, p_reference, p_group => NULL);
         IF r_status.state = 'scheduled' THEN
             r_timer := (queen._find_job(p_tenant_id, queen._parse_reference(p_reference))).timer;
+            -- The timer has no id of its own, and no task has defined its queue.
             IF r_timer.transaction_id = r_timer.message_id::text AND NOT EXISTS (
                 SELECT FROM queen._named_queue(p_tenant_id, r_timer.queue) q WHERE queen._records_completions(q.id)) THEN
                 PERFORM queen._raise('QN409', 'the timer is not a job of a task, so it takes no signal', 'reference');
@@ -66,9 +69,9 @@ BEGIN
             WHERE x.tenant_id = p_tenant_id AND x.queue = r_timer.queue AND x.timer_key = r_timer.timer_key
               AND x.created_at = r_timer.created_at
             FOR KEY SHARE;
-        ELSIF r_status.state = 'dead_letter' AND r_status."offset" IS NULL THEN
+        ELSIF r_status.state = 'dead_letter' AND r_status."offset" IS NULL THEN -- the dead letter of a timer
             PERFORM FROM queen.log_dlq d WHERE d.id = r_status.dead_letter_id FOR KEY SHARE;
-        ELSIF r_status.state = 'pending' AND r_status.partition_id IS NULL THEN
+        ELSIF r_status.state = 'pending' AND r_status.partition_id IS NULL THEN -- an arrival
             PERFORM WHERE queen._mark_signaled(queen._find_arrival(p_tenant_id, queen._parse_reference(p_reference)));
         ELSE
             RETURN r_status;

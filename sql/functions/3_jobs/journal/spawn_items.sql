@@ -1,5 +1,9 @@
 -- If a spawn is interrupted, the next lease sends its items again, in any order. That is a new pass. These functions match its
 -- items with the children of earlier passes, so that no item gets a second child.
+--
+-- job_child_keys has a row for each distinct item. seen counts its occurrences in the row's pass, and children is the number of
+-- children from before that pass, so greatest(children, seen) exist. If pass 1 sends A twice and pass 2 three times, the row ends
+-- with seen 3 and children 2, and only the third A gets a new child.
 
 -- Returns the key of an item in job_child_keys. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._item_key(r_spawn queen.job_spawns, p_item text) RETURNS uuid
@@ -31,16 +35,18 @@ SET enable_sort = on AS $$
 DECLARE
     v_new text[] := p_items; -- the identity of each job if it is new
 BEGIN
-    IF (p_items <> p_keyless) IS NOT TRUE THEN
+    IF (p_items <> p_keyless) IS NOT TRUE THEN -- no job has a key, or the server has not sent p_keyless
         RETURN p_items;
     ELSIF p_computes_keys THEN
         v_new := ARRAY(
             SELECT CASE WHEN o.value ->> 'transactionId' <> '' AND NOT o.value ? 'generatedId' THEN o.item ELSE o.keyless END
             FROM ROWS FROM (jsonb_array_elements(p_options), unnest(p_items), unnest(p_keyless)) o (value, item, keyless));
     END IF;
-    IF r_spawn.pass = 1 THEN
+    IF r_spawn.pass = 1 THEN -- there are no earlier children
         RETURN v_new;
     END IF;
+    -- The nth of equal jobs matches if at least n such children are left. is_matched is the match with the key. The others then try the
+    -- children without a key, for which the jobs that have no key go first.
     RETURN ARRAY(
         SELECT CASE WHEN job.is_matched THEN job.item
             WHEN row_number() OVER (PARTITION BY job.keyless COLLATE "C", job.is_matched ORDER BY job.item <> job.keyless, job.i)
@@ -70,6 +76,7 @@ BEGIN
             children = greatest(k.children, k.seen)
         RETURNING k.key, k.seen - k.children AS missing
     )
+    -- The last occurrences of an item, as many as are missing, need a child. item is the position in the chunk, from 1.
     SELECT unnest(i.positions[cardinality(i.positions) - c.missing + 1 :]), i.key
     FROM items i FULL JOIN counted c ON c.key = i.key; -- FULL rules out a nested loop
 END $$;

@@ -9,6 +9,7 @@
 CREATE OR REPLACE FUNCTION queen._child_options(r_job queen._held_job, r_spawn queen.job_spawns, p_options jsonb) RETURNS jsonb
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
+    -- It includes the time of the entry, so a spawn that starts afresh after a rewind gives its children new ids.
     v_spawn_identity text := (
         SELECT concat_ws('/', e.partition_id, e."offset", extract(epoch FROM e.created_at), to_json(e.name))
         FROM queen._entry(r_spawn.partition_id, r_spawn."offset", 'spawn', r_spawn.name, 0) e);
@@ -27,6 +28,7 @@ BEGIN
             -- Only an id of many kilobytes makes the reference too long for a header.
             'headers', coalesce(nullif(option.value -> 'headers', 'null'), '{}')
                 || jsonb_build_object('regent-parent', CASE WHEN length(r_parent.reference) <= 2000 THEN r_parent.reference END),
+            -- For example, order-7 becomes order-7@ followed by 20 hexadecimal digits. A generated id is unique already.
             'transactionId', CASE WHEN NOT option.value ? 'generatedId'
                 THEN left(given.id, 100) || '@'
                     || left(replace(queen._hash_uuid(v_spawn_identity || given.id)::text, '-', ''), 20) END,
@@ -41,6 +43,9 @@ END $$;
 /*
  * Creates a spawn if necessary, locks it, and returns it as it is for this lease. Returns NULL fields if it is complete.
  *
+ * p_keyed tells whether the items are identified by keyed hashes. A pass is the attempt of one lease to send all items, from 1. items
+ * counts those of this pass, and children those of all passes.
+ *
  * Raises:    QN400 for an invalid name or p_call; QN409 without the lease, or with detail p_keyed if the earlier items were
  *            identified in the other way; QN413 if the journal is full.
  */
@@ -51,19 +56,19 @@ DECLARE
     r_entry queen.job_journal;
     r_spawn queen.job_spawns;
 BEGIN
-    PERFORM queen._check_entry_name(p_name), queen._check_timer_key(p_queue, '-');
+    PERFORM queen._check_entry_name(p_name), queen._check_timer_key(p_queue, '-'); -- the latter only validates p_queue
     PERFORM queen._free_spawn_name(r_job, p_name) WHERE queen._is_forgotten(r_job.journal_id, r_job.journal_offset, p_name);
     r_entry.kind := 'spawn';
     r_entry.name := p_name;
     r_entry.state := 'started';
     IF queen._add_entry(r_job.journal_id, r_job.journal_offset, r_entry, 0, p_call) THEN
         INSERT INTO queen.job_spawns (partition_id, "offset", pass, items, children, keyed, name, lease_id, queue)
-        VALUES (r_job.journal_id, r_job.journal_offset, 0, 0, 0, p_keyed, p_name, '', p_queue);
+        VALUES (r_job.journal_id, r_job.journal_offset, 0, 0, 0, p_keyed, p_name, '', p_queue); -- no lease yet, so pass 1 begins below
     END IF;
     SELECT * INTO r_spawn FROM queen.job_spawns x
     WHERE x.partition_id = r_job.journal_id AND x."offset" = r_job.journal_offset AND x.name = p_name COLLATE "C"
     FOR UPDATE;
-    -- A later run may have had the lock.
+    -- Check the lease again, because a later run may have taken over while this one waited for the lock.
     PERFORM queen._leased_job(r_job.partition_id, r_job."offset", r_job.lease_id, r_job.consumer_group, r_job.tenant_id);
     IF (SELECT x.state FROM queen._entry(r_job.journal_id, r_job.journal_offset, 'spawn', p_name, 0) x) = 'completed' THEN
         RETURN NULL;
@@ -108,7 +113,7 @@ LANGUAGE sql STABLE AS $$
             WHERE k.partition_id = parent.partition_id AND k."offset" = parent."offset" AND k.name = '' AND k.item = 0
               AND num_nulls(k.watched_id) = 0 LIMIT 1) own
     )
-    SELECT * FROM above LIMIT 101
+    SELECT * FROM above LIMIT 101 -- the job and 100 ancestors
 $$;
 
 -- Reports whether a job or one of its ancestors has the unique key of one of its children in a queue.
@@ -128,6 +133,8 @@ END $$;
  * Records stored jobs as the next children of a spawn, and watches them and their parent. A duplicate is the child of an
  * earlier item with the same id, and may be ending.
  *
+ * The three arrays are parallel: the jobs, their keys in job_child_keys, and the results of storing them.
+ *
  * Raises:    QN400 for a child that could never run, because an ancestor has its unique key or precedes it in an ordered partition.
  */
 CREATE OR REPLACE FUNCTION queen._watch_children(r_job queen._held_job,
@@ -141,6 +148,7 @@ BEGIN
     SELECT q.id, q.ordered INTO r_child_queue FROM queen._named_queue(r_job.tenant_id, r_spawn.queue) q;
     -- A delayed child has no offset (at) yet, so its timer is watched instead.
     WITH children AS MATERIALIZED (
+        -- job.item counts from 0 within the chunk. A duplicate is watched where its original is now.
         SELECT r_spawn.children + job.item + 1 AS item, job.key, job.reference, job.duplicate,
             job.due_at, parsed.partition, parsed.transaction_id,
             coalesce((original.status)."offset", parsed."offset") AS at,
@@ -164,13 +172,14 @@ BEGIN
         SELECT r_spawn.partition_id, r_spawn."offset", r_spawn.name, child.item,
             CASE WHEN child.at IS NULL THEN queen._timer_place() ELSE child.partition_id END,
             coalesce(child.at, queen._job_hash(r_job.tenant_id, r_spawn.queue, child.partition, child.transaction_id)),
+            -- A duplicate may have ended already. Any other is checked when it expires, a minute after its delay, or in an hour.
             CASE WHEN child.duplicate THEN now() ELSE least(child.due_at, now() + interval '1 hour') END
         FROM children child
     ), above AS MATERIALIZED (
         SELECT * FROM queen._ancestors(r_job.partition_id, r_job."offset")
     )
-    -- A child could never run if it is one of its ancestors, or follows one in an ordered partition.
-    SELECT bool_or(child.at = ancestor.at OR r_child_queue.ordered AND (child.at < ancestor.at) IS NOT TRUE) INTO v_is_blocked
+    -- A child could never run if it is one of its ancestors, or follows one in an ordered partition, as a delayed one will.
+    SELECT bool_or(child.at = ancestor.at OR (r_child_queue.ordered AND (child.at < ancestor.at) IS NOT TRUE)) INTO v_is_blocked
     FROM children child JOIN above ancestor ON ancestor.partition_id = child.partition_id;
     IF v_is_blocked OR queen._ancestor_has_key(r_job, r_child_queue.id, p_jobs) THEN
         PERFORM queen._raise('QN400',

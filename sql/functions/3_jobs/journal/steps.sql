@@ -26,8 +26,8 @@ BEGIN
     r_entry := queen._next_entry(r_job.journal_id, r_job.journal_offset, r_entry, v_bytes);
     INSERT INTO queen.job_journal AS e (partition_id, "offset", created_at, number, position, total_bytes, encrypted, reopened,
         kind, name, state, error, value, errors, error_type, failed_lease_id, call_number)
-    VALUES (r_entry.partition_id, r_entry."offset", r_entry.created_at, 0, r_entry.position,
-        r_entry.total_bytes, r_entry.encrypted, false,
+    VALUES (r_entry.partition_id, r_entry."offset", r_entry.created_at, 0, -- number
+        r_entry.position, r_entry.total_bytes, r_entry.encrypted, false, -- reopened
         'step', r_entry.name, r_entry.state, r_entry.error, r_entry.value, r_entry.errors, r_entry.error_type, r_entry.failed_lease_id,
         queen._call_number(r_entry.partition_id, r_entry."offset", 'step', p_call))
     ON CONFLICT ON CONSTRAINT job_journal_pkey DO UPDATE
@@ -38,7 +38,7 @@ BEGIN
         -- A step takes its position when it ends, so that its errors use up none.
         position = CASE WHEN r_entry.state = 'retrying' THEN e.position ELSE r_entry.position END,
         total_bytes = CASE WHEN r_entry.state = 'retrying' THEN e.total_bytes ELSE r_entry.total_bytes END
-    WHERE e.state = 'retrying' OR e.state = 'started' AND e.begun_xid = pg_current_xact_id()::text::bigint
+    WHERE e.state = 'retrying' OR (e.state = 'started' AND e.begun_xid = pg_current_xact_id()::text::bigint)
     RETURNING e.* INTO r_entry;
     PERFORM queen._check_journal_size(r_entry, v_bytes);
     RETURN r_entry;
@@ -117,6 +117,8 @@ END $$;
 /*
  * Returns the entry for an error of a step, which is retrying or failed. Without a limit of its own, the step also has no
  * more retries than its job, so the ack of an error that is not final cannot make a dead letter.
+ *
+ * p_may_retry is false if the worker knows that the error is final. p_retry_limit is the step's own limit, or NULL.
  */
 CREATE OR REPLACE FUNCTION queen._error_entry(
     r_job queen._held_job, p_name text, p_error text, p_may_retry boolean, p_retry_limit integer
@@ -130,12 +132,14 @@ BEGIN
     IF p_retry_limit < 0 THEN
         PERFORM queen._raise('QN400', 'retryLimit must not be negative', 'retryLimit');
     END IF;
+    -- Count one error for each lease, so that a repeated request adds none.
     r_entry.errors := coalesce(r_entry.errors, 0) + (r_entry.failed_lease_id IS DISTINCT FROM r_job.lease_id COLLATE "C")::integer;
     r_entry.failed_lease_id := r_job.lease_id;
-    r_entry.created_at := NULL;
+    r_entry.created_at := NULL; -- _next_entry then sets the present time
     r_entry.name := p_name;
     r_entry.error := queen._clip_error(p_error, 1000);
     r_entry.encrypted := r_job.encrypted AND strpos(r_entry.error, '[encrypted:') > 0;
+    -- Without p_retry_limit, the job's limit applies to the step's earlier errors or the job's failures, whichever are more.
     r_entry.state := CASE WHEN p_may_retry AND coalesce(r_entry.errors <= p_retry_limit,
         queen._has_retries(queen._held_queue(r_job), greatest(r_entry.errors - 1, queen._own_failures(r_job))))
             THEN 'retrying' ELSE 'failed' END;

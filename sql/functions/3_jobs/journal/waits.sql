@@ -19,8 +19,8 @@ CREATE OR REPLACE FUNCTION queen._current_wait(r_wait queen.job_journal) RETURNS
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_now timestamptz := clock_timestamp();
-    v_is_complete boolean := r_wait.until <= v_now;
-    v_deadline timestamptz := greatest(coalesce(r_wait.until, 'infinity'), r_wait.created_at);
+    v_is_complete boolean := r_wait.until <= v_now; -- for a sleep; the other kinds replace it
+    v_deadline timestamptz := greatest(coalesce(r_wait.until, 'infinity'), r_wait.created_at); -- what was there at its start counts
 BEGIN
     IF r_wait.kind = 'signal_wait' THEN
         v_is_complete := EXISTS (
@@ -34,6 +34,7 @@ BEGIN
     ELSIF r_wait.kind = 'rewind' THEN -- see forgotten_spawns.sql
         v_is_complete := NOT EXISTS (SELECT FROM queen._child_counts(r_wait.partition_id, r_wait."offset", r_wait.name));
     ELSIF r_wait.kind = 'child_wait' THEN
+        -- All children have ended, none is being redriven, and the last has ended by the deadline. Otherwise the value is NULL.
         r_wait.value := (
             SELECT json_build_object('completed', c.completed, 'failed', c.failed)
             FROM queen._child_counts(r_wait.partition_id, r_wait."offset", r_wait.name) c

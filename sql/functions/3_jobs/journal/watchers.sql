@@ -21,6 +21,9 @@ END $$;
 /*
  * Moves the signals of a job that had no message, and requests a check, because its timer may be the duplicate of a waiting job.
  *
+ * The two numbers are the entries' column number. It is 0, except under a timer's dead letter (offset -1), where it is a hash of that
+ * letter's id.
+ *
  * Locks:     the caller holds the timer or its dead letter, which excludes new signals.
  */
 CREATE OR REPLACE FUNCTION queen._move_signals(p_from queen._journal_key, p_from_number integer, p_to queen._journal_key,
@@ -39,12 +42,13 @@ BEGIN
         e.kind, e.name, e.state, e.value, e.call_number
     FROM early e
     ON CONFLICT DO NOTHING;
-    IF FOUND AND p_to."offset" >= 0 THEN
+    IF FOUND AND p_to."offset" >= 0 THEN -- the destination is a message
         INSERT INTO queen.job_checks (partition_id, "offset") VALUES (p_to.partition_id, p_to."offset");
     END IF;
 END $$;
 
 -- Lets the signals and watchers of timers follow them to their messages. The arrays have an element for each timer.
+-- p_hashes has their _job_hash, which is their offset under _timer_place.
 CREATE OR REPLACE FUNCTION queen._follow_fired(p_hashes bigint[], p_partition_ids uuid[], p_offsets bigint[]) RETURNS void
 LANGUAGE plpgsql VOLATILE STRICT AS $$
 BEGIN
@@ -64,6 +68,7 @@ BEGIN
     IF r_letter.id IS NULL THEN
         DELETE FROM queen.job_journal e WHERE e.partition_id = queen._timer_place() AND e."offset" = p_hash;
     ELSE
+        -- The place of such a dead letter is its partition, the offset -1, and a hash of its id; see _signal_place.
         PERFORM queen._move_signals(ROW(queen._timer_place(), p_hash), 0, ROW(r_letter.partition_id, -1),
             hashtext(r_letter.id::text COLLATE "C"));
     END IF;
@@ -97,11 +102,11 @@ BEGIN
         SELECT x.partition_id, x."offset" FROM queen.log_dlq x
         WHERE x.id = redrive.id AND queen._continues_job(x.partition_id, x.consumer_group) OFFSET 0) letter
     CROSS JOIN LATERAL (
-        SELECT DISTINCT x.partition_id, x."offset", x.name, x.item, x.item > 0 FROM queen.job_checks x
+        SELECT DISTINCT x.partition_id, x."offset", x.name, x.item, x.item > 0 AS redriven FROM queen.job_checks x
         WHERE x.watched_id = letter.partition_id AND x.watched_offset = letter."offset"
           AND (x.item > 0 OR x.name = 'on_cancel') IS TRUE
         UNION ALL
-        SELECT journal.partition_id, journal."offset", '', 0, false
+        SELECT journal.partition_id, journal."offset", '' AS name, 0 AS item, false AS redriven
         FROM queen._journal_of(letter.partition_id, letter."offset") journal
         WHERE (SELECT true FROM queen.job_spawns s WHERE s.partition_id = journal.partition_id
             AND s."offset" = journal."offset" LIMIT 1)) request;
@@ -122,7 +127,7 @@ BEGIN
     WHERE q.id = (
         SELECT x.id FROM queen.queues x
         WHERE x.id = (SELECT o.queue_id FROM queen._owner(p_partition_ids[1]) o)
-          AND (v_has_journals AND NOT x.has_journals OR v_has_emitted AND NOT x.has_emitted)
+          AND ((v_has_journals AND NOT x.has_journals) OR (v_has_emitted AND NOT x.has_emitted))
         FOR NO KEY UPDATE SKIP LOCKED);
 END $$;
 
@@ -141,18 +146,20 @@ DECLARE
     r_parent queen._journal_key;
 BEGIN
     WITH span AS MATERIALIZED (
-        SELECT u.id, coalesce(u.first, -1) AS first, coalesce(u.below, 9223372036854775807) AS below
+        SELECT u.id, coalesce(u.first, -1) AS first, coalesce(u.below, 9223372036854775807) AS below -- the highest bigint
         FROM unnest(p_ids, p_from, p_below) u (id, first, below)
     ), entries AS (
         DELETE FROM queen.job_journal d WHERE d.ctid = ANY (ARRAY(
             SELECT l.ctid FROM span CROSS JOIN LATERAL (
                 SELECT x.ctid FROM queen.job_journal x
                 WHERE x.partition_id = span.id AND x."offset" >= span.first AND x."offset" < span.below
-                  AND NOT queen._job_goes_on(span.id, x."offset")
+                  AND NOT queen._job_goes_on(span.id, x."offset") -- a dead letter or a redrive keeps the journal
                 FOR UPDATE SKIP LOCKED) l
             LIMIT p_max))
         RETURNING d.partition_id, d."offset", d.kind, d.name, d.kind = 'child_wait' AND NOT d.reopened AS has_waited
     )
+    -- parents has the journals with spawns. waiters and waits are parallel: the journal and name of each wait for children that has not
+    -- ended its job. watchers has the requests that watch the deleted messages.
     SELECT count(*) AS entries,
         array_agg(DISTINCT ROW(e.partition_id, e."offset")::queen._journal_key) FILTER (WHERE e.kind IN ('spawn', 'rewind')) AS parents,
         array_agg(ROW(e.partition_id, e."offset")::queen._journal_key) FILTER (WHERE e.has_waited) AS waiters,
