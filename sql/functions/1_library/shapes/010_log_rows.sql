@@ -1,8 +1,8 @@
 -- Row types of the message functions. The views are never read: they declare names, types and nullability for callers
--- and generated code. An incompatible change needs a new name.
+-- and generated code. An incompatible change needs a new name. README.md explains the placeholder values and the common columns.
 CREATE OR REPLACE VIEW queen.push_row AS
 SELECT
-    0::integer AS grp,
+    0::integer AS grp, -- the position of the group in the call, from 0
     ''::text AS status,
     NULL::uuid AS partition_id,
     (-1)::bigint AS base_offset,
@@ -13,7 +13,7 @@ SELECT
     NULL::integer[] AS items,
     NULL::uuid[] AS item_ids,
     NULL::bigint[] AS item_offsets,
-    NULL::text AS code,
+    NULL::text AS code, -- the SQLSTATE of error
     NULL::text AS error,
     NULL::text AS referenced_partition,
     NULL::text AS reference
@@ -59,8 +59,8 @@ SELECT
     false AS success,
     NULL::text AS error,
     false AS lease_released,
-    false AS dlq,
-    false AS noop,
+    false AS dlq, -- the message has become a dead letter
+    false AS noop, -- the ack has changed nothing, as when the message was completed before
     NULL::bigint AS conflated
 WHERE false;
 COMMENT ON VIEW queen.ack_row IS
@@ -69,7 +69,7 @@ COMMENT ON VIEW queen.ack_row IS
 
 CREATE OR REPLACE VIEW queen.transaction_row AS
 SELECT
-    ''::text AS kind,
+    ''::text AS kind, -- push or ack
     0::integer AS item,
     false AS success,
     NULL::uuid AS message_id,

@@ -1,3 +1,5 @@
+-- Row types that the private functions of 2_log/ack pass to each other.
+
 -- The acks of one (partition, group, lease), for _apply_acks. The arrays have one element per item, and any but the
 -- first two may be NULL. NULL in a boolean means false.
 CREATE OR REPLACE VIEW queen._ack_request AS
@@ -14,20 +16,20 @@ SELECT
     NULL::boolean AS require_lease,            -- see _lease_error
     NULL::boolean AS skip_locked,              -- a locked cursor gives no results instead of a wait
     NULL::boolean AS allow_repeat,             -- repeating the ack of the last completed lease is a no-op, not an error
-    NULL::text[] AS stacks,
+    NULL::text[] AS stacks, -- the stack traces of the errors
     NULL::integer[] AS retry_after_seconds     -- replaces the value of a retry_after_ms that is set, unless it is -1
 WHERE false;
 
 -- What an ack does to a cursor; see _decide_acks.
 CREATE OR REPLACE VIEW queen._ack_decision AS
 SELECT
-    NULL::bigint AS committed,
+    NULL::bigint AS committed, -- the cursor's new position
     NULL::boolean AS released,      -- the lease ends
     NULL::boolean AS finished,      -- the batch is complete or its failing message is disposed of, so the counters reset
-    NULL::integer AS retries,
+    NULL::integer AS retries, -- the cursor's new batch_retry_count
     NULL::boolean AS dead_lettered,
     NULL::bigint AS stop_offset,    -- the item at which the ack stops, or NULL
-    NULL::text AS stop_status,
+    NULL::text AS stop_status, -- the status of that item
     NULL::integer AS stop_item,     -- its position, from 1
     NULL::integer AS backoff_ms,    -- the queue's delay before the retry, which doubles with each failure, plus jitter
     NULL::boolean AS canceled       -- the message at stop_offset is canceled, so the next pop drops it
@@ -45,7 +47,7 @@ SELECT
     NULL::text AS status,
     NULL::text AS error,
     NULL::text AS stack,
-    NULL::integer AS retry_after_ms,
+    NULL::integer AS retry_after_ms, -- this and the next two are as in _ack_request
     NULL::integer AS default_retry_after_ms,
     NULL::integer AS retry_after_seconds
 WHERE false;

@@ -61,12 +61,12 @@ SELECT
     NULL::text AS consumer_group,
     NULL::text AS transaction_id,
     NULL::timestamptz AS failed_at,
-    NULL::text AS only_group,
+    NULL::text AS only_group, -- the only group that receives the new message, or NULL for all
     NULL::text AS unique_key,
     NULL::text AS error,
     NULL::text AS code,
     NULL::text AS result, -- as in replay_row, or NULL while it is still to be pushed
-    NULL::uuid AS message_id,
+    NULL::uuid AS message_id, -- with offset, the new message
     NULL::bigint AS "offset"
 WHERE false;
 

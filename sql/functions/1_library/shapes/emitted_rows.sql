@@ -25,7 +25,8 @@ SELECT
     NULL::boolean AS is_due,         -- its job is read even if it has no new values
     NULL::uuid AS journal_id,        -- with journal_offset, from an earlier answer
     NULL::bigint AS journal_offset,
-    NULL::text AS running_version    -- of a recent answer in which the job ran; new items then come with it and without the key
+    NULL::text AS running_version    -- the version of a recent answer in which the job was running; new items are then
+                                     -- returned with this version, without reading the status or the journal's key
 WHERE false;
 
 CREATE OR REPLACE VIEW queen.job_news_row AS

@@ -1,3 +1,5 @@
+-- Row types of 3_jobs/feeds. A feed copies the messages of one queue to another.
+
 CREATE OR REPLACE VIEW queen.feed_row AS
 SELECT
     '00000000-0000-0000-0000-000000000000'::uuid AS queue_id,

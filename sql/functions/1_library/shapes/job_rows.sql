@@ -1,3 +1,5 @@
+-- Row types for enqueuing jobs, and for finding them and their status.
+
 CREATE OR REPLACE VIEW queen.job_row AS
 SELECT
     ''::text AS state,
@@ -37,7 +39,7 @@ COMMENT ON VIEW queen.job_row_v2 IS
 CREATE OR REPLACE VIEW queen._accepted_output AS
 SELECT
     NULL::integer AS item, -- of the ack's result
-    NULL::text AS key,
+    NULL::text AS key, -- under which the key-value store keeps it
     NULL::jsonb AS value,
     NULL::timestamptz AS expires_at
 WHERE false;
@@ -69,11 +71,11 @@ SELECT
     NULL::text AS id,
     NULL::text AS headers,
     NULL::timestamptz AS deliver_at, -- NULL unless it becomes a timer
-    NULL::text AS timer_key,
+    NULL::text AS timer_key, -- the key of that timer
     NULL::timestamptz AS expires_at,
     NULL::text AS unique_key,
     NULL::text AS key_role, -- see 3_jobs/jobs/held_keys.sql
-    NULL::text AS repeated_job,
+    NULL::text AS repeated_job, -- for a duplicate, the reference that its enqueue has returned
     NULL::text AS predecessor, -- the running job from which it takes its unique key
     -- Only a job that has arrived as a push has the following. The jobs of one partition have the same nonce.
     NULL::text AS message_key,
@@ -101,7 +103,10 @@ COMMENT ON VIEW queen.canceled_message_row IS 'A message that has been canceled 
 
 -- In a list of these, an offset has the state of the first rule that includes it; see _states.
 CREATE OR REPLACE VIEW queen._state_rule AS
-SELECT NULL::text AS name, NULL::text AS state, NULL::int8multirange AS offsets
+SELECT
+    NULL::text AS name, -- describes the rule, as in 'passed by a seek'
+    NULL::text AS state,
+    NULL::int8multirange AS offsets
 WHERE false;
 
 -- The parts of a reference; see reference_v1.
@@ -111,7 +116,7 @@ SELECT
     NULL::text AS partition,
     NULL::text AS transaction_id,
     NULL::bigint AS "offset",
-    NULL::timestamptz AS stored_from
+    NULL::timestamptz AS stored_from -- for a delayed job, the time at which it is due
 WHERE false;
 
 -- Where the job of a reference is; see _find_job. At most one of timer, canceled_at and partition_id is set.
@@ -121,10 +126,11 @@ SELECT
     NULL::timestamptz AS canceled_at, -- of its timer
     NULL::uuid AS partition_id,
     NULL::bigint AS "offset",
-    NULL::queen.arrivals AS arrival
+    NULL::queen.arrivals AS arrival -- if the job is not in the log yet
 WHERE false;
 
 -- A job whose reference has a time, and which is an item of a push; see _record_places.
+-- job_hash is its _job_hash, which identifies it while it has no offset.
 CREATE OR REPLACE VIEW queen._timed_job AS
 SELECT NULL::integer AS item, NULL::bigint AS job_hash, NULL::timestamptz AS deliver_at,
     NULL::timestamptz AS scheduled_at -- when its timer was stored, if it had one

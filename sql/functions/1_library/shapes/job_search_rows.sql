@@ -1,3 +1,5 @@
+-- Row types of 3_jobs/job_search, whose README.md defines budget, run, position and mark.
+
 CREATE OR REPLACE VIEW queen.job_wait_row AS
 SELECT
     ''::text AS cause,
@@ -18,23 +20,23 @@ SELECT
     NULL::text AS consumer_group,
     NULL::text AS partition,
     NULL::text[] AS states,
-    NULL::text AS error,
-    NULL::text AS payload_text,
-    NULL::jsonb AS payload_match,
-    NULL::timestamptz AS from_at,
+    NULL::text AS error, -- a part of the last error
+    NULL::text AS payload_text, -- a part of the payload's text
+    NULL::jsonb AS payload_match, -- JSON that the payload contains
+    NULL::timestamptz AS from_at, -- with to_at, which is excluded, bounds the time of a job's enqueue, or of its end if it has finished
     NULL::timestamptz AS to_at,
     NULL::timestamptz AS arrived_before, -- when a bulk action began; it leaves later jobs alone
     NULL::text AS purpose, -- list, count (the dry run of an action), change (its step) or export
     NULL::boolean AS reads_payloads, -- the filter or the caller does, so their size counts against the budget
-    NULL::integer AS max_jobs,
+    NULL::integer AS max_jobs, -- how many more the search may return
     NULL::integer AS budget, -- examining one job costs about 1
     NULL::timestamptz AS as_of, -- the time at which leases and back-offs are judged
     NULL::boolean AS follows_timers, -- a job whose timer has fired since arrived_before still counts as scheduled
-    NULL::boolean AS only_tasks,
+    NULL::boolean AS only_tasks, -- leaves out the queues that are no tasks
     NULL::boolean AS postponed, -- in states, retrying includes the postponed jobs; true keeps only those, and false only the others
     NULL::boolean AS is_strict, -- see _parse_job_filter
     NULL::jsonb AS parameters, -- see payload_filter.sql
-    NULL::boolean AS returns_payloads,
+    NULL::boolean AS returns_payloads, -- the listed jobs include their whole payloads and headers
     NULL::boolean AS includes_caught, -- in a redrive; see caught_children.sql
     NULL::text AS last_partition, -- ends the walk through the partitions of a queue
     NULL::text AS from_step, -- to which a redrive rewinds each job
@@ -50,13 +52,13 @@ SELECT
     NULL::text AS queue,
     NULL::text AS consumer_group, -- NULL if nobody reads the queue
     NULL::text AS name, -- of the partition, or the key of the timer
-    NULL::bigint AS at, -- NULL for the whole partition
+    NULL::bigint AS at, -- the offset at which to continue, or NULL for the whole partition
     NULL::uuid AS queue_id,
     NULL::uuid AS partition_id,
     NULL::text AS state,
     NULL::int8multirange AS offsets,
-    NULL::integer AS jobs,
-    NULL::integer AS budget -- what is left of it
+    NULL::integer AS jobs, -- their number
+    NULL::integer AS budget -- what is left of the filter's budget
 WHERE false;
 
 -- What a step of a bulk action has done. It has dealt with the first runs, and leaves the others to the next step.
@@ -75,14 +77,14 @@ SELECT
     NULL::boolean AS is_stored, -- false for a dead letter whose message is deleted
     NULL::timestamptz AS stamp, -- the time by which the list is sorted
     NULL::uuid AS id, -- of the partition, the timer's message or the dead letter
-    NULL::bigint AS at,
+    NULL::bigint AS at, -- the offset, or the position of an arrival
     NULL::text AS consumer_group,
-    NULL::text AS kind,
+    NULL::text AS kind, -- job, or the kind of sequence
     NULL::text AS queue,
     NULL::uuid AS queue_id,
     NULL::uuid AS partition_id,
-    NULL::text AS timer_key,
-    NULL::text AS state,
+    NULL::text AS timer_key, -- only for a scheduled job
+    NULL::text AS state, -- only for a job
     NULL::integer AS batch -- how many rows its last expansion could read; see expand_marks.sql
 WHERE false;
 

@@ -1,5 +1,6 @@
 -- The row types of the functions behind the views jobs, task_status and worker_status. All of them may gain columns.
 
+-- The queue of a task, and the time at which the view jobs judges its leases and back-offs.
 CREATE OR REPLACE VIEW queen._task_queue AS
 SELECT
     NULL::text AS queue,
@@ -13,7 +14,7 @@ SELECT
     NULL::text AS first_partition,
     NULL::text AS last_partition,
     NULL::text AS next_partition, -- where the following slice begins; only in the last row of a slice
-    NULL::integer AS partitions
+    NULL::integer AS partitions -- the size of the slice, from which that of the next is computed
 WHERE false;
 
 -- Some jobs of a task that have one state. They are numbered from 1, in order of run and offset.
@@ -27,14 +28,14 @@ WHERE false;
 -- Columns of a page of jobs, each with one element for each job.
 CREATE OR REPLACE VIEW queen._job_columns AS
 SELECT
-    NULL::text[] AS names,
+    NULL::text[] AS names, -- the dotted paths of Django tasks
     NULL::jsonb[] AS payloads,
     NULL::jsonb[] AS outputs,
     NULL::text[] AS ids,
     NULL::text[] AS keys,
     NULL::text[] AS priorities,
     NULL::timestamptz[] AS enqueued_at,
-    NULL::text[] AS refs,
+    NULL::text[] AS refs, -- references
     NULL::integer[] AS attempts,
     NULL::text[] AS last_errors,
     NULL::timestamptz[] AS run_at,
@@ -45,6 +46,7 @@ SELECT
     NULL::jsonb[] AS progress
 WHERE false;
 
+-- A row of the view task_status.
 CREATE OR REPLACE VIEW queen._task_status_row AS
 SELECT
     NULL::text AS task,
@@ -71,6 +73,7 @@ SELECT
     NULL::timestamptz AS counted_at
 WHERE false;
 
+-- A row of the view worker_status.
 CREATE OR REPLACE VIEW queen._worker_status_row AS
 SELECT
     NULL::text AS worker,

@@ -13,11 +13,11 @@ SELECT
     NULL::bigint AS "offset",
     NULL::text AS consumer_group,
     NULL::text AS lease_id,
-    NULL::boolean AS encrypted,   -- its queue is
+    NULL::boolean AS encrypted,   -- its queue is encrypted
     NULL::boolean AS canceled,
     NULL::uuid AS journal_id,     -- with journal_offset, its _journal_key
     NULL::bigint AS journal_offset,
-    NULL::boolean AS may_have_emitted -- some job of its queue has
+    NULL::boolean AS may_have_emitted -- some job of its queue has emitted values
 WHERE false;
 
 -- A call of log_call_journals_v1. Its columns are the arguments of log_open_journal_v1 or log_record_result_v1.
@@ -32,9 +32,9 @@ SELECT
     NULL::text AS value,          -- JSON text
     NULL::text AS error,
     NULL::text AS error_type,
-    NULL::boolean AS may_retry,
-    NULL::integer AS retry_limit,
-    NULL::integer AS call_number
+    NULL::boolean AS may_retry, -- false if the error is final
+    NULL::integer AS retry_limit, -- the step's own limit, or NULL
+    NULL::integer AS call_number -- the step's place among the calls of the job's function, from 1
 WHERE false;
 
 CREATE OR REPLACE VIEW queen.child_output_row AS

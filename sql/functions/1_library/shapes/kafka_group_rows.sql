@@ -81,10 +81,10 @@ SELECT
     NULL::interval AS rebalance_timeout,
     NULL::text AS protocol_type,
     NULL::text[] AS protocols,
-    NULL::bytea[] AS metadata,
+    NULL::bytea[] AS metadata, -- one for each of protocols
     NULL::bigint AS metadata_bytes,
     NULL::text[] AS topics,
-    NULL::text AS group_type
+    NULL::text AS group_type -- classic or consumer
 WHERE false;
 
 CREATE OR REPLACE VIEW queen.kafka_heartbeat_row AS

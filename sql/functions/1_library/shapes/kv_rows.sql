@@ -1,3 +1,5 @@
+-- Row types of the key-value store and its quotas.
+
 CREATE OR REPLACE VIEW queen.kv_result_row AS
 SELECT
     false AS applied,

@@ -1,5 +1,6 @@
 /*
- * The head of each partition, from the partition row if it is settled and otherwise from its last segment.
+ * The head of each partition, from the partition row if it is settled and otherwise from its last segment. Not every push
+ * updates the partition row, so its copy of the head (last_offset, last_stamp and last_cum) is current only while settled is true.
  *
  * Isolation: any; read it in the same statement as the data it is compared with.
  * Bounds:    one index lookup per unsettled partition.
@@ -10,12 +11,12 @@ SELECT
     p.queue_id,
     p.name,
     p.log_start,
-    p.txns_start,
+    p.txns_start, -- the first offset that the deduplication index covers
     p.last_write_at,
     p.settled,
     p.created_at,
-    p.oldest_live_at,
-    p.removed_frames,
+    p.oldest_live_at, -- the time of the first stored message
+    p.removed_frames, -- with removed_bytes, what compaction or retention has removed from the middle of the log
     p.removed_bytes,
     greatest(p.last_offset, t.end_offset)::bigint AS head_offset,
     greatest(p.last_stamp, t.created_at)::timestamptz AS head_stamp,

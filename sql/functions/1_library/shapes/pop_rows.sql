@@ -56,13 +56,13 @@ SELECT
     NULL::integer AS batch,            -- messages in total, or per partition with separate_leases
     NULL::integer AS max_partitions,   -- 0 or less means no limit; see _partition_limit for NULL
     NULL::integer AS lease_seconds,    -- _load_queue replaces NULL and 0 with the queue's, or else a minute
-    NULL::boolean AS auto_ack,
+    NULL::boolean AS auto_ack, -- the delivery completes the messages, without a lease
     NULL::boolean AS separate_leases,  -- each partition gets its own lease
     NULL::boolean AS lease_ahead,      -- the consumer may not start the batches at once; see _expire_lease
     NULL::text AS lease_id,            -- continues a lease that began on another queue
     -- _load_queue sets the next columns.
     NULL::uuid AS queue_id,
-    NULL::boolean AS conflates,        -- NULL if the group is not registered
+    NULL::boolean AS conflates,        -- the group gets only the newest message of a partition; NULL if it is not registered
     NULL::integer AS delay_seconds,
     NULL::integer AS window_seconds,
     NULL::integer AS min_pop_wait_time,
@@ -83,11 +83,11 @@ SELECT
     NULL::queen.partition_controls AS partition_controls, -- set by _load_controls
     NULL::boolean AS by_labels,        -- the pop may visit any number of queues
     NULL::boolean AS by_priority,      -- _pop_by_priority has chosen the priority
-    NULL::uuid[] AS excluded,          -- the ready partitions of a lower one
-    NULL::boolean AS records_completions, -- set by _load_queue
+    NULL::uuid[] AS excluded,          -- the ready partitions of a lower priority
+    NULL::boolean AS records_completions, -- a task has defined the queue; set by _load_queue
     NULL::integer AS retry_limit,      -- set by _load_queue, only for the queue of a task
-    NULL::boolean AS has_journals,     -- set by _load_queue
-    NULL::boolean AS has_emitted       -- set by _load_queue
+    NULL::boolean AS has_journals,     -- a job of the queue has used a journal; set by _load_queue
+    NULL::boolean AS has_emitted       -- a job of the queue has emitted values; set by _load_queue
 WHERE false;
 
 -- A range of offsets that a pop is about to deliver from one partition. Only an unordered partition can have several.
@@ -108,7 +108,7 @@ SELECT
     NULL::bigint AS skipped,
     NULL::bigint AS attempt_offset,
     NULL::bigint AS attempt_end,
-    NULL::integer AS attempt_count,
+    NULL::integer AS attempt_count, -- how often the batch from attempt_offset to attempt_end has been delivered
     NULL::xid AS previous_locker,     -- see _partition_states and _rolled_back
     -- Where the scan found the partition. last_write_at and last_stamp are NULL in a scan of a list.
     NULL::timestamptz AS round_started_at, -- NULL in a new round; for a server's list, when the partition became ready
@@ -133,7 +133,8 @@ CREATE OR REPLACE VIEW queen._choice AS
 SELECT NULL::queen._batch[] AS batches, NULL::boolean AS is_full
 WHERE false;
 
--- What remains of a group's round; see _search. A round first visits the pending partitions below the scan watermark,
+-- What remains of a group's round, which is one pass of its pops through the partitions of a queue; see _search.
+-- A round first visits the pending partitions below the scan watermark,
 -- and then the others in the order of (last_write_at, last_stamp).
 CREATE OR REPLACE VIEW queen._round AS
 SELECT
@@ -142,7 +143,7 @@ SELECT
     NULL::integer AS list_position,  -- the partitions below the watermark that were visited; NULL after the last
     NULL::uuid[] AS still_pending,   -- those that remain
     NULL::timestamptz AS write_at,   -- where the scan of the others continues
-    NULL::timestamptz AS stamp
+    NULL::timestamptz AS stamp -- with write_at, a value of (last_write_at, last_stamp)
 WHERE false;
 
 CREATE OR REPLACE VIEW queen.pop_row_v2 AS

@@ -19,8 +19,8 @@ SELECT
     NULL::integer AS grp,
     NULL::integer AS position,   -- in the group, from 0
     NULL::uuid AS queue_id,
-    NULL::uuid AS hash,
-    NULL::bigint AS scope,
+    NULL::uuid AS hash, -- of the queue and the id
+    NULL::bigint AS scope, -- 0 for a job without a key, and otherwise it stands for the partition; see 2_log/push/job_ids.sql
     NULL::timestamptz AS since,  -- as _window_start, or NULL if the item is never a duplicate
     -- Where the job is about to be stored, if that is known.
     NULL::timestamptz AS stored_at,
@@ -42,11 +42,11 @@ SELECT
     NULL::bigint AS nonce,
     NULL::tid AS partition_tid,
     NULL::timestamptz AS lazy_until, -- a push up to this time need not update the partition row; NULL if any must
-    NULL::bigint AS txns_start,
-    NULL::bigint AS next_offset,
+    NULL::bigint AS txns_start, -- the first offset that the deduplication index covers
+    NULL::bigint AS next_offset, -- with next_stamp, the offset and time of the next segment
     NULL::timestamptz AS next_stamp,
     NULL::bigint AS cum_bytes,
-    NULL::text AS highest_id         -- the first 64 characters
+    NULL::text AS highest_id         -- the first 64 characters of the partition's highest transaction id
 WHERE false;
 
 -- A segment that is about to be inserted, with the columns of its sidecar row.
@@ -64,10 +64,10 @@ SELECT
     NULL::text[] AS payloads,
     NULL::text[] AS transaction_ids,
     NULL::text[] AS keys,
-    NULL::bigint[] AS hashes,
-    NULL::text AS lowest_id,
+    NULL::bigint[] AS hashes, -- of the transaction ids
+    NULL::text AS lowest_id, -- with highest_id, their range; see 2_log/push/id_index.sql
     NULL::text AS highest_id,
-    NULL::text AS highest_earlier_id,
+    NULL::text AS highest_earlier_id, -- the highest id of the partition before this segment
     NULL::text[] AS headers
 WHERE false;
 
@@ -90,7 +90,7 @@ SELECT
     NULL::integer AS k
 WHERE false;
 
--- A queue whose default partition is spread.
+-- A queue whose messages without a key are divided among several partitions.
 CREATE OR REPLACE VIEW queen._spread_queue AS
 SELECT
     NULL::uuid AS id,
@@ -131,8 +131,8 @@ WHERE false;
 -- The arrivals with the same key and priority, and the locked partition to which they go.
 CREATE OR REPLACE VIEW queen._arrival_target AS
 SELECT
-    NULL::text AS key,
-    NULL::integer AS priority_base,
+    NULL::text AS key, -- NULL if any partition will do
+    NULL::integer AS priority_base, -- 0 for normal, 3000 for high and 6000 for low priority
     NULL::integer AS jobs,
     NULL::timestamptz AS since, -- when the first of them was enqueued
     NULL::uuid AS partition_id,

@@ -1,3 +1,5 @@
+-- Row types of 2_log/ready, which tells a server when its waiting pops can get messages.
+
 CREATE OR REPLACE VIEW queen.pending_partition_row AS
 SELECT
     0::integer AS item,

@@ -17,8 +17,15 @@ COMMENT ON VIEW queen.retention_cut_row IS
 
 -- What compaction would remove from a partition, and what was read to find out. clipped is true if a limit was reached.
 CREATE OR REPLACE VIEW queen._compaction_preview AS
-SELECT NULL::bigint AS messages, NULL::bigint AS tombstones, NULL::bigint AS unread, NULL::bigint AS bytes, NULL::bigint AS later,
-    NULL::bigint AS frames_read, NULL::bigint AS bytes_read, NULL::boolean AS clipped
+SELECT
+    NULL::bigint AS messages,    -- those that it would remove now
+    NULL::bigint AS tombstones,  -- those of them that are expired tombstones, which no newer message has replaced
+    NULL::bigint AS unread,      -- those of them that some group has not read
+    NULL::bigint AS bytes,       -- the size of messages
+    NULL::bigint AS later,       -- the replaced messages and tombstones that are still too recent
+    NULL::bigint AS frames_read,
+    NULL::bigint AS bytes_read,
+    NULL::boolean AS clipped
 WHERE false;
 
 CREATE OR REPLACE VIEW queen.retention_step_row AS

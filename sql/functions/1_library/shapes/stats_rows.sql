@@ -34,7 +34,11 @@ WHERE false;
 
 -- The health of a task; see _task_health.
 CREATE OR REPLACE VIEW queen._health AS
-SELECT NULL::text AS state, NULL::bigint AS affected, NULL::text AS reason, NULL::bigint AS delay_seconds
+SELECT
+    NULL::text AS state,          -- such as failing, stuck or late
+    NULL::bigint AS affected,     -- the jobs that the problem affects
+    NULL::text AS reason,         -- a description for the user
+    NULL::bigint AS delay_seconds -- how long the oldest due job has waited
 WHERE false;
 
 -- The jobs of a task in some of its partitions. Most columns are those of task_counts. hung counts the running jobs that
@@ -47,17 +51,17 @@ SELECT
     0::bigint AS retrying,
     0::bigint AS postponed,
     0::bigint AS canceled,
-    0::bigint AS failing,
+    0::bigint AS failing, -- the jobs that wait after a failure, and those behind them
     0::bigint AS failures,
-    0::bigint AS stuck,
+    0::bigint AS stuck, -- the stuck jobs, and those behind them
     0::bigint AS hung,
     0::bigint AS due,
-    NULL::timestamptz AS due_at,
-    0::bigint AS unpassed_canceled,
-    0::bigint AS unpassed_expired,
-    NULL::timestamptz AS changes_at,
+    NULL::timestamptz AS due_at, -- when the oldest of the due jobs became due
+    0::bigint AS unpassed_canceled, -- the canceled jobs that no pop has passed yet, without the expired ones
+    0::bigint AS unpassed_expired, -- the expired jobs that no pop has passed yet
+    NULL::timestamptz AS changes_at, -- when the next job becomes due or expires, so that the counts change
     0::bigint AS uncompleted,
-    0::bigint AS uncompleted_canceled,
-    false AS has_more_unfinished,
+    0::bigint AS uncompleted_canceled, -- the canceled ones among uncompleted
+    false AS has_more_unfinished, -- this and the next: that count has stopped at its limit
     false AS has_more_uncompleted
 WHERE false;

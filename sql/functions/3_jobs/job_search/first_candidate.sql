@@ -4,8 +4,7 @@
  * all finished.
  *
  * A scan of the open messages stops at the first wanted one, or else at the last that it has read, which is then the candidate.
- * lead(false, 1, true) is true only if no row follows. row_number and lead ignore the frame ROWS CURRENT ROW, which only spares the
- * window a search for rows with an equal offset.
+ * lead(false, 1, true) is true only if no row follows. row_number and lead ignore the frame ROWS CURRENT ROW.
  *
  * Bounds:    a few index lookups, or 20,000 open messages; examined is their number. As _first_canceling.
  */

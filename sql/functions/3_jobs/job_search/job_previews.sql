@@ -70,7 +70,7 @@ CREATE OR REPLACE FUNCTION queen._count_backing_off(r_run queen._job_run, p_now 
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     IF (SELECT q.has_journals FROM queen.queues q WHERE q.id = r_run.queue_id) THEN
-        r_run.offsets := r_run.offsets - queen._suspended_offsets(r_run, p_now); -- a retry does not end the wait of a job with steps
+        r_run.offsets := r_run.offsets - queen._suspended_offsets(r_run, p_now); -- a retry ends no sleep or wait of a journal
     END IF;
     -- A back-off is in an open message without a lease, or in the cursor for the jobs above it.
     RETURN (

@@ -31,6 +31,7 @@ BEGIN
         'encrypted', nullif(c.encrypted AND c.state <> 'unfinished', false)),
         'output', CASE WHEN c.state = 'completed' THEN c.output END)), '{}')
     INTO v_items, v_children
+    -- p_failed selects one of the two branches. A row beyond p_limit shows that another page follows.
     FROM (
         (SELECT * FROM queen.job_children x
          WHERE x.partition_id = r_place.partition_id AND x."offset" = r_place."offset" AND x.name = p_name COLLATE "C" AND x.item > v_after
