@@ -161,7 +161,8 @@ BEGIN
         ) u (name, kafka_only)
         GROUP BY u.name
     ) g;
-    RETURN CASE WHEN r_groups.readers = 0 AND r_filter.consumer_group IS NULL AND r_queue.numbered_partitions = 0 -- no Kafka topic
+    -- A queue with numbered partitions is a Kafka topic.
+    RETURN CASE WHEN r_groups.readers = 0 AND r_filter.consumer_group IS NULL AND r_queue.numbered_partitions = 0
         THEN ARRAY[NULL::text]
         ELSE coalesce(r_groups.names, '{}') END;
 END $$;

@@ -250,7 +250,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_reference text;
 BEGIN
-    -- The hook's job gets a new id, and the reference, payload and headers of the canceled job.
+    -- The hook's job gets the reference, payload and headers of the canceled job.
     SELECT queen._enqueue_hook(r_queue, '.on_cancel', gen_random_uuid(),
         queen._encode_reference(r_queue.name, queen._partition_name(r_status.partition_id),
             queen._id_at(r_status.partition_id, 0, r_status."offset"), r_status."offset", p_deliver_at => NULL),
