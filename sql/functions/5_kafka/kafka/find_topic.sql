@@ -10,7 +10,8 @@ BEGIN
         FROM queen.queues q WHERE q.id = p_queue_id);
 END $$;
 
--- A Kafka topic is a queue with numberedPartitions. The following functions return one row and are inlined.
+-- A Kafka topic is a queue with numberedPartitions. The following functions return one row and are inlined. error is NULL if the
+-- topic or partition exists. append_times has the periods in which the topic's timestamps were LogAppendTime.
 
 CREATE OR REPLACE FUNCTION queen._topic_details(p_tenant_id uuid, p_topic text)
 RETURNS TABLE (
@@ -19,7 +20,7 @@ RETURNS TABLE (
 )
 LANGUAGE sql STABLE AS $$
     SELECT q.id, coalesce(q.numbered_partitions, 0), q.encryption_enabled,
-           coalesce((q.kafka_settings ->> 'max.message.bytes')::integer, 1048588),
+           coalesce((q.kafka_settings ->> 'max.message.bytes')::integer, 1048588), -- Kafka's default
            CASE WHEN q.id IS NULL THEN 'UNKNOWN_TOPIC_OR_PARTITION'
                WHEN q.numbered_partitions = 0 THEN 'INVALID_TOPIC_EXCEPTION' END,
            CASE WHEN q.id IS NULL THEN 'the topic does not exist'
@@ -37,6 +38,7 @@ LANGUAGE sql STABLE AS $$
     ) q ON true
 $$;
 
+-- Kafka's partition n is the partition named Default-n.
 CREATE OR REPLACE FUNCTION queen._topic_partition_details(p_tenant_id uuid, p_topic text, p_partition integer)
 RETURNS TABLE (
     queue_id uuid, partition_id uuid, encrypted boolean, max_batch_bytes integer, error text, message text,
@@ -72,6 +74,6 @@ $$;
 CREATE OR REPLACE FUNCTION queen._topic_row(p_tenant_id uuid, p_topic text) RETURNS SETOF queen.topic_row
 LANGUAGE sql STABLE AS $$
     SELECT coalesce(p_topic, ''), coalesce(t.queue_id, '00000000-0000-0000-0000-000000000000'), t.partitions,
-           NULL::json, t.error, t.message
+           NULL::json AS settings, t.error, t.message
     FROM queen._find_topic(p_tenant_id, p_topic) t
 $$;

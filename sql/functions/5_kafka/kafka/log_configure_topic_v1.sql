@@ -1,6 +1,8 @@
 /*
  * Creates a topic, or adds partitions to one or changes its settings. For p_settings, see _change_topic_settings.
  *
+ * A NULL p_partitions keeps the number, or gives a new topic four. p_dry_run returns the result and changes nothing.
+ *
  * Locks:     the topic's advisory lock, so that only one session creates it; then the queue row FOR NO KEY UPDATE.
  * Isolation: READ COMMITTED only.
  * Bounds:    one queue and its new partitions.
@@ -31,8 +33,8 @@ BEGIN
           AND (p_create OR p_partitions IS NULL) THEN -- for CreatePartitions, Kafka does not check the name
         r_out.error := 'INVALID_TOPIC_EXCEPTION';
         r_out.message := 'the name of a topic must be 1 to 249 ASCII letters, digits, dots, underscores or hyphens';
-    ELSIF r_out.error IS NULL OR p_create AND r_out.error = 'UNKNOWN_TOPIC_OR_PARTITION'
-          AND p_topic NOT IN ('__consumer_offsets', '__transaction_state') THEN -- tools would take these for Kafka's
+    ELSIF r_out.error IS NULL OR (p_create AND r_out.error = 'UNKNOWN_TOPIC_OR_PARTITION'
+          AND p_topic NOT IN ('__consumer_offsets', '__transaction_state')) THEN -- tools would take these for Kafka's
         BEGIN
             IF p_partitions NOT BETWEEN r_out.partitions + 1 AND 1024 THEN
                 PERFORM queen._raise('QN400', format('the number of partitions must be above %s and at most 1024',

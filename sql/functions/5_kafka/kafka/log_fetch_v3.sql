@@ -10,6 +10,9 @@
  * A whole segment is returned as it is stored, and decompressed only when it is sent. Checking its payloads here would
  * copy them several times, so the caller must pass over any that a manual edit has removed.
  *
+ * An entry is one element of the arrays. It gets a row for each slice, which is the part of a segment from the requested offset on,
+ * or else one row without messages. high_watermark is the offset after the last message. -1 stands for an unknown offset.
+ *
  * Isolation: any; STABLE, so bounds and messages come from one snapshot.
  * Bounds:    the byte limits, and 2,000 segments per entry.
  */
@@ -30,17 +33,18 @@ SET enable_memoize = off
 AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
-    v_call_left bigint := p_call_bytes;
-    v_whole boolean := p_whole_first;
+    v_call_left bigint := p_call_bytes; -- the bytes that the call may still return
+    v_whole boolean := p_whole_first; -- whether the next slice may exceed the limits
     r_entry record;
     r_out queen.fetch_row_v3;
     r_segment queen.log_segments;
-    v_left bigint;
-    v_passed bigint;
-    v_held_after timestamptz;
-    v_first integer;
+    v_left bigint; -- the bytes that this entry may still return
+    v_passed bigint; -- the last offset that was returned or omitted
+    v_held_after timestamptz; -- segments stored after it are held back: all for -infinity, and none for NULL
+    v_first integer; -- the position of the slice's first message in its segment, from 1
     v_bytes bigint;
 BEGIN
+    -- The arrays must have the same length, unless they are NULL.
     IF concat(array_dims(p_topics), array_dims(p_partitions), array_dims(p_offsets), array_dims(p_max_bytes),
         array_dims(p_topic_ids)) <> queen._list_dims(p_topics,
             num_nonnulls(p_topics, p_partitions, p_offsets, p_max_bytes, p_topic_ids)) THEN
@@ -59,8 +63,13 @@ BEGIN
         ) head ON true
         ORDER BY entry.ord
     LOOP
-        r_out := ROW(r_entry.ord - 1, coalesce(r_entry.head_offset + 1, -1), coalesce(r_entry.log_start, -1),
-            r_entry.error, r_entry.message, 'epoch', 0, -1, 0, '{}', NULL, NULL, NULL, false, false,
+        r_out := ROW(
+            r_entry.ord - 1, -- entry, from 0
+            coalesce(r_entry.head_offset + 1, -1), -- high_watermark
+            coalesce(r_entry.log_start, -1), r_entry.error, r_entry.message,
+            'epoch', 0, -1, 0, -- created_at, first_offset, last_offset, bytes: an empty range
+            '{}', NULL, NULL, NULL, -- payloads, offsets, keys, headers
+            false, false, -- is_append_time, is_held
             r_entry.encrypted IS TRUE)::queen.fetch_row_v3;
         IF p_topic_ids IS NOT NULL AND p_topic_ids[r_entry.ord] IS DISTINCT FROM r_entry.queue_id THEN
             r_out.error := 'UNKNOWN_TOPIC_ID';
@@ -81,6 +90,7 @@ BEGIN
             WHEN r_entry.window_seconds > 0 AND queen._due_at(r_entry.window_seconds, 0, r_entry.partition_id,
                 r_out.log_start, v_passed) > clock_timestamp() THEN '-infinity'
             WHEN r_entry.delay_seconds > 0 THEN clock_timestamp() - r_entry.delay_seconds * interval '1 second' END;
+        -- The segments from the one that contains the requested offset. Only a compacted one has the array offsets.
         FOR r_segment IN
             SELECT s.* FROM queen.log_segments s
             WHERE s.partition_id = r_entry.partition_id AND s.base_offset >= coalesce((
@@ -98,6 +108,7 @@ BEGIN
                 -- A batch has 61 bytes of its own, and each record about 12.
                 v_bytes := 61 + (r_segment.frames - v_first + 1) * (12 + r_segment.bytes / r_segment.frames);
                 EXIT WHEN v_bytes > v_left AND NOT v_whole;
+                -- Report only the size, and return no more messages in this call.
                 IF v_whole AND v_bytes > p_whole_bytes THEN
                     r_out.bytes := v_bytes;
                     RETURN NEXT r_out;

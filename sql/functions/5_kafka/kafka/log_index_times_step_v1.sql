@@ -1,7 +1,10 @@
 /*
  * Extends log_times over the new messages of topics.
  *
- * Locks:     tries advisory lock 737004; the partitions FOR KEY SHARE SKIP LOCKED; the positions of the queues.
+ * A row of log_times covers about 1,000 offsets of a partition, from first_offset to before next_offset. max_time is their highest
+ * timestamp in milliseconds, and running_max the highest up to there.
+ *
+ * Locks:     tries the advisory lock of this maintenance task; the partitions FOR KEY SHARE SKIP LOCKED; the positions of the queues.
  * Isolation: READ COMMITTED only.
  * Bounds:    adds p_max_rows rows (1 to 10000); two index lookups per topic, and three per partition that was written.
  * Raises:    QN403 unless the session may act for the default tenant; QN400 at another isolation level.
@@ -12,11 +15,11 @@ SET search_path = queen, pg_catalog, pg_temp
 AS $$
 DECLARE
     v_max integer := least(greatest(p_max_rows, 1), 10000);
-    r_out queen.step_row := ROW(0, true);
+    r_out queen.step_row := ROW(0, true); -- worked, done
     r_queue record;
     r_head record;
-    v_horizon timestamptz;
-    v_scanned_to timestamptz;
+    v_horizon timestamptz; -- every write that this call cannot see has this time or a later one
+    v_scanned_to timestamptz; -- the next call examines the partitions that were written from this time on
 BEGIN
     PERFORM queen._require_whole_server(), queen._require_read_committed();
     FOR r_queue IN
@@ -40,13 +43,13 @@ BEGIN
                 r_out.worked := r_out.worked + queen._index_times(r_head.id, r_head.log_start, r_head.head_offset,
                     r_queue.append_times, v_max - r_out.worked);
             ELSE
-                v_scanned_to := least(v_scanned_to, r_head.last_write_at);
+                v_scanned_to := least(v_scanned_to, r_head.last_write_at); -- the partition is locked, so come back to it
             END IF;
             r_out.done := r_out.worked < v_max;
             EXIT WHEN NOT r_out.done;
         END LOOP;
         EXIT WHEN NOT r_out.done;
-        PERFORM queen._store_maintenance_position('times', r_queue.id, '', v_scanned_to);
+        PERFORM queen._store_maintenance_position('times', r_queue.id, /* settings */ '', v_scanned_to);
     END LOOP;
     RETURN NEXT r_out;
 END $$;
@@ -74,6 +77,7 @@ BEGIN
     WHILE v_rows < p_max_rows AND p_head + 1 - r_span.next_offset >= queen._time_span() LOOP
         r_span.first_offset := r_span.next_offset;
         r_span.next_offset := r_span.first_offset + queen._time_span();
+        -- -1 is Kafka's value for no timestamp. The row is extended to the end of its last segment.
         SELECT greatest(max(s.max_time), -1), greatest(max(s.end_offset) + 1, r_span.next_offset)
         INTO r_span.max_time, r_span.next_offset
         FROM queen._timed_segments(p_partition_id, r_span.first_offset, r_span.next_offset, p_append_times) s;

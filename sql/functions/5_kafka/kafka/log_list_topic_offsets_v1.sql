@@ -22,8 +22,8 @@ BEGIN
     RETURN QUERY
     SELECT
         coalesce(CASE WHEN asked.ms = -1 THEN head.head_offset + 1 WHEN asked.ms IN (-2, -4) THEN head.log_start END,
-            by_time.at, -1),
-        coalesce(by_time.ms, -1),
+            by_time.at, -1), -- the offset, or -1 if there is no such record
+        coalesce(by_time.ms, -1), -- its timestamp, for a lookup by time
         coalesce(details.error, CASE WHEN asked.ms < -5 THEN 'UNSUPPORTED_VERSION' END),
         details.message
     FROM unnest(p_topics, p_partitions, p_timestamps) WITH ORDINALITY asked (topic, partition, ms, ord)

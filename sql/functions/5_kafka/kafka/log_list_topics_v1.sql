@@ -25,7 +25,8 @@ BEGIN
         queen._check_lengths('p_topic_ids', queen._list_length(p_topic_ids));
     IF p_topics IS NULL THEN
         RETURN QUERY
-        SELECT q.name, q.id, q.numbered_partitions, NULL::json, NULL::text, NULL::text FROM queen.queues q
+        SELECT q.name, q.id, q.numbered_partitions, NULL::json AS settings, NULL::text AS error, NULL::text AS message
+        FROM queen.queues q
         WHERE q.tenant_id = v_tenant AND q.numbered_partitions > 0 AND q.deleted_at IS NULL
         ORDER BY q.name;
     END IF;
@@ -36,6 +37,7 @@ BEGIN
         IF r_out.error IS NOT NULL AND p_topics[i] IS NULL THEN
             r_out.error := 'UNKNOWN_TOPIC_ID';
         ELSIF r_out.error = 'UNKNOWN_TOPIC_OR_PARTITION' AND (p_create OR NOT queen._is_topic_name(p_topics[i])) THEN
+            -- An invalid name also comes here, so that log_configure_topic_v1 reports its error.
             v_created := v_created + 1;
             IF v_created > 100 THEN
                 r_out.error := 'LEADER_NOT_AVAILABLE';

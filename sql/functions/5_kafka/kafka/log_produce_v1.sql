@@ -6,6 +6,19 @@
  * of each batch's timestamps. A negative sequence continues the batch that the caller has just stored in the same
  * database transaction, which must roll back unless all parts are stored.
  *
+ * The arrays p_payloads to p_producer_subs have an element for each message, and the others one for each batch. p_sealed says
+ * whether the server has encrypted the batch. The status of a result is one of these:
+ *
+ *   stored      appended at base_offset
+ *   staged      kept until its transaction commits
+ *   duplicate   stored before, at base_offset
+ *   busy        not stored, because its partition is locked and p_skip_locked is set
+ *   encryption  not stored, because it is encrypted and its topic is not, or the reverse
+ *   refused     not stored, for the reason in error and message
+ *
+ * The fields of a result are status, partition_id, base_offset, log_start, error, message and append_time. An offset of -1 means
+ * none.
+ *
  * Locks:     the partitions in id order, FOR NO KEY UPDATE, or for a batch of a transaction the transactional id's row;
  *            then the producer's row.
  * Isolation: READ COMMITTED only.
@@ -29,7 +42,7 @@ CREATE OR REPLACE FUNCTION queen.log_produce_v1(
     p_tenant_id uuid DEFAULT NULL,
     p_min_times bigint[] DEFAULT NULL,
     p_max_times bigint[] DEFAULT NULL,
-    p_max_transaction_bytes bigint DEFAULT 67108864
+    p_max_transaction_bytes bigint DEFAULT 67108864 -- 64 MiB
 ) RETURNS SETOF queen.produce_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -41,14 +54,15 @@ DECLARE
     v_refusal text;
     r_batch record;
     r_out queen.produce_row;
-    v_previous uuid;
-    v_next bigint;
-    v_first integer;
+    v_previous uuid; -- the partition of the previous batch
+    v_next bigint; -- the next free offset in that partition
+    v_first integer; -- with v_last, the positions of the batch's messages in p_payloads
     v_last integer := 0;
     v_stored uuid[] := '{}'; -- the partition of each batch, or NULL if it is not stored
     v_held queen.produce_row[]; -- the results from the first that may need the time of storage
 BEGIN
     PERFORM queen._require_read_committed();
+    -- The arrays of each kind must have the same length, unless they are NULL.
     IF concat(array_dims(p_topics), array_dims(p_partitions), array_dims(p_counts), array_dims(p_sizes),
         array_dims(p_producer_ids), array_dims(p_epochs), array_dims(p_sequences), array_dims(p_sealed),
         array_dims(p_min_times), array_dims(p_max_times)) <> queen._list_dims(p_topics, num_nonnulls(p_topics,
@@ -60,7 +74,7 @@ BEGIN
     IF p_transactional_id IS NULL THEN
         v_locked := queen._lock_topic_partitions(v_tenant, p_topics, p_partitions, p_skip_locked);
     END IF;
-    -- A loop, because each batch depends on the one before it.
+    -- Decide on each batch. This is a loop, because each depends on the one before it. rules is NULL unless the topic is a task.
     FOR r_batch IN
         SELECT u.b::integer, t.*, h.log_start, h.head_offset,
             (SELECT m.rules FROM queen._message_rules(v_tenant, ARRAY[u.topic]) m) AS rules
@@ -85,7 +99,7 @@ BEGIN
         ELSIF p_transactional_id IS NULL AND NOT r_batch.partition_id = ANY (v_locked) THEN
             r_out.status := 'busy';
         ELSIF r_batch.encrypted IS DISTINCT FROM p_sealed[r_batch.b]
-           OR r_batch.encrypted AND NOT queen._are_envelopes(p_payloads[v_first:v_last]) THEN
+           OR (r_batch.encrypted AND NOT queen._are_envelopes(p_payloads[v_first:v_last])) THEN -- an envelope is an encrypted payload
             r_out.status := 'encryption';
         ELSIF p_sizes[r_batch.b] > r_batch.max_batch_bytes THEN
             r_out := ROW('refused', NULL, -1, -1, 'MESSAGE_TOO_LARGE', format('a batch exceeds %s bytes; raise the '
@@ -99,6 +113,7 @@ BEGIN
         ELSIF p_transactional_id IS NOT NULL THEN
             r_out := queen._kafka_stage_batch(
                 ROW('staged', r_batch.partition_id, -1, r_batch.log_start, NULL, NULL, NULL),
+                -- A row of kafka_staged_batches. The function fills in its first two fields, transaction_id and position.
                 ROW(NULL, NULL, r_batch.partition_id, p_topics[r_batch.b], p_partitions[r_batch.b], r_batch.encrypted,
                     p_counts[r_batch.b], p_payloads[v_first:v_last], p_keys[v_first:v_last], p_headers[v_first:v_last],
                     p_producer_subs[v_first:v_last]),
@@ -115,6 +130,8 @@ BEGIN
             END IF;
             v_next := v_next + p_counts[r_batch.b];
         END IF;
+        -- A topic that has ever had LogAppendTime may report the time of storage, which is known only after the loop. All later
+        -- results wait too, so that they stay in order.
         IF v_held IS NULL AND isempty(r_batch.append_times) IS NOT FALSE THEN
             RETURN NEXT r_out;
         ELSE
@@ -126,6 +143,7 @@ BEGIN
         PERFORM queen._raise('QN400', 'p_counts must add up to the number of payloads, and none may be null',
             'p_counts');
     END IF;
+    -- Store the accepted batches together.
     PERFORM queen._store_batches(v_stored, p_counts, p_payloads, p_keys, p_headers, p_producer_subs, p_max_times);
     IF v_held IS NOT NULL THEN
         RETURN QUERY

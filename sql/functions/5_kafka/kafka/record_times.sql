@@ -20,6 +20,7 @@ DECLARE
 BEGIN
     RETURN CASE
         WHEN v_text !~ '^[+-]?0*[0-9]{1,19}$' THEN NULL
+        -- A number of fewer than 19 characters always fits.
         WHEN octet_length(v_text) < 19 OR v_text::numeric BETWEEN -9223372036854775808 AND 9223372036854775807
             THEN v_text::bigint END;
 END $$;
@@ -36,13 +37,14 @@ CREATE OR REPLACE FUNCTION queen._timed_segments(
 )
 LANGUAGE sql STABLE AS $$
     SELECT s.base_offset, s.end_offset, s.offsets, s.headers, s.stored_ms,
+           -- Produce stores a segment's max_time. For other segments it is computed from the headers.
            CASE WHEN s.headers IS NULL THEN s.stored_ms ELSE coalesce(s.max_time, (
                SELECT max(coalesce(
                    CASE WHEN h.headers LIKE '%"regent-timestamp"%' THEN queen._header_time(h.headers) END, s.stored_ms))
                FROM (SELECT DISTINCT unnest(s.headers) COLLATE "C" AS headers) h)) END
     FROM (
         SELECT x.base_offset, x.end_offset, x.offsets, x.max_time, queen._epoch_ms(x.created_at) AS stored_ms,
-               CASE WHEN NOT p_append_times @> x.created_at THEN x.headers END AS headers
+               CASE WHEN NOT p_append_times @> x.created_at THEN x.headers END AS headers -- LogAppendTime ignores them
         FROM queen.log_segments x
         WHERE x.partition_id = p_partition_id AND x.base_offset >= p_from AND x.base_offset < p_to
           AND x.only_group IS NULL AND x.frames > 0
@@ -52,7 +54,7 @@ LANGUAGE sql STABLE AS $$
 $$;
 
 -- Returns the records of a row of _timed_segments in order, with the timestamps that a Kafka consumer sees. Without
--- headers the first stands for all. The function is inlined.
+-- headers the first stands for all. at is a record's offset; only a compacted segment has p_offsets. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._record_times(
     p_base_offset bigint,
     p_offsets bigint[],

@@ -11,6 +11,11 @@
  * UNKNOWN_PRODUCER_ID would stop it too if the batch is a repetition, as is likely after an outage. Otherwise it would
  * raise its epoch and send the unconfirmed batches of all partitions again, including those that are stored.
  *
+ * A producer numbers its records in each partition, from 0 in each epoch. The numbers have 31 bits and wrap around, hence the mask
+ * 2147483647. Its row of kafka_producers has the first sequence, count and offset of its last five batches, newest first, as Kafka
+ * does. A negative p_sequence continues the batch that was just stored. A refusal has the fields status, partition_id, base_offset
+ * (-1), log_start, error, message and append_time.
+ *
  * Locks:     the caller must have locked the partition in an earlier statement; then the producer's row.
  */
 CREATE OR REPLACE FUNCTION queen._check_sequence(
@@ -24,9 +29,9 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_last queen.kafka_producers;
     v_next integer := (p_sequence::bigint + p_count) & 2147483647;
-    v_kept integer;
-    v_repeated integer;
-    v_expected integer;
+    v_kept integer; -- how many earlier batches the row keeps
+    v_repeated integer; -- the position of this batch among the last five, or NULL
+    v_expected integer; -- the sequence that must come next; NULL accepts any
 BEGIN
     IF p_sequence < 0 THEN
         -- The batch continues, and its first part is enough to recognize a repetition.
@@ -40,6 +45,7 @@ BEGIN
         v_expected := CASE WHEN p_epoch = r_last.epoch THEN r_last.next_sequence ELSE 0 END;
         v_repeated := CASE WHEN p_epoch = r_last.epoch THEN array_position(r_last.sequences, p_sequence) END;
     ELSIF p_sequence > 0 THEN
+        -- Rows are kept for 24 hours, so a producer younger than 23 cannot have been forgotten.
         SELECT 0 INTO v_expected FROM queen.log_partitions p
         WHERE p.id = r_out.partition_id
           AND queen._kafka_producer_start(p_producer_id) > greatest(p.created_at, now() - interval '23 hours');
@@ -52,6 +58,7 @@ BEGIN
     ELSIF p_epoch < r_last.epoch THEN
         r_out := ROW('refused', r_out.partition_id, -1, r_out.log_start, 'INVALID_PRODUCER_EPOCH',
             format('the producer has already sent epoch %s', r_last.epoch), NULL);
+    -- The offset -1 means that the previous batch was staged in a transaction.
     ELSIF r_out.status = 'stored' AND (r_last.base_offsets[1] = -1) IS TRUE AND queen._kafka_is_staging(r_last) THEN
         r_out := ROW('refused', r_out.partition_id, -1, r_out.log_start, 'INVALID_TXN_STATE',
             'the batch is not transactional, and would overtake those of the open transaction', NULL);
@@ -59,7 +66,7 @@ BEGIN
         r_out := ROW('refused', r_out.partition_id, -1, r_out.log_start, 'OUT_OF_ORDER_SEQUENCE_NUMBER',
             'an earlier batch of the producer is missing; the client must send that first. If it was acknowledged, a '
             'failover or restore of the database has lost it, and a producer that has stopped must be restarted', NULL);
-    ELSIF r_last.epoch IS NULL THEN
+    ELSIF r_last.epoch IS NULL THEN -- the producer has no row yet
         INSERT INTO queen.kafka_producers
             (partition_id, producer_id, epoch, next_sequence, sequences, counts, base_offsets, used_at, check_at)
         VALUES (r_out.partition_id, p_producer_id, p_epoch, v_next, ARRAY[p_sequence], ARRAY[p_count],

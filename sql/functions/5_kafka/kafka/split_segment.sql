@@ -2,6 +2,9 @@
  * Makes a segment begin at p_offset, by dividing the one that contains it. Both parts have the same timestamp, so the
  * caller must hide the first in the same transaction. The second stores its ids, which no longer follow from id_base.
  *
+ * Kafka's DeleteRecords needs this, because the log can start only at the beginning of a segment. r_whole is the segment, and
+ * r_rest its second part. A segment has an array element for each message, and the array offsets only if it is compacted.
+ *
  * Locks:     the caller must have locked the partition row in an earlier statement; then its row of log_compaction,
  *            SKIP LOCKED.
  * Isolation: READ COMMITTED.
@@ -18,7 +21,7 @@ BEGIN
     SELECT * INTO r_whole FROM queen.log_segments s
     WHERE s.partition_id = p_partition_id AND s.base_offset BETWEEN p_log_start AND p_offset - 1
     ORDER BY s.base_offset DESC LIMIT 1;
-    IF (r_whole.end_offset >= p_offset) IS NOT TRUE THEN
+    IF (r_whole.end_offset >= p_offset) IS NOT TRUE THEN -- no segment spans the boundary
         RETURN;
     END IF;
     v_frames := queen._frames_up_to(r_whole.base_offset, r_whole.offsets, p_offset - 1);
@@ -35,6 +38,7 @@ BEGIN
         SELECT queen._message_id(r_whole.id_base, r_whole.message_ids, o - r_whole.base_offset)
         FROM generate_series(p_offset, r_whole.end_offset) o
         WHERE r_whole.end_offset - r_whole.base_offset < 1000); -- a longer segment is empty
+    -- The transaction ids of the second part, stored or derived, and the bytes of the first.
     SELECT array_agg(
                coalesce(f.id, queen._frame_id(r_whole.id_base, coalesce(f.at - r_whole.base_offset, f.n - 1))::text)
                ORDER BY f.n) FILTER (WHERE f.n > v_frames),
@@ -71,9 +75,11 @@ BEGIN
            generate_series(r_rest.base_offset, t.end_offset)
     FROM queen.log_txns t WHERE t.partition_id = r_rest.partition_id AND t.base_offset = p_base_offset
     ON CONFLICT DO NOTHING;
+    -- hashes has an element for each offset. lo and hi are the lowest and the highest id, cut to 64 characters.
     INSERT INTO queen.log_txns (partition_id, base_offset, end_offset, created_at, hashes, lo, hi, high, out_of_order)
     SELECT t.partition_id, r_rest.base_offset, t.end_offset, t.created_at,
-           t.hashes[r_rest.base_offset - p_base_offset + 1:], coalesce(i.lo, t.lo), coalesce(i.hi, t.hi), t.high, true
+           t.hashes[r_rest.base_offset - p_base_offset + 1:], coalesce(i.lo, t.lo), coalesce(i.hi, t.hi), t.high,
+           true AS out_of_order
     FROM queen.log_txns t
     CROSS JOIN (
         SELECT left(min(id COLLATE "C"), 64) AS lo, left(max(id COLLATE "C"), 64) AS hi

@@ -8,6 +8,7 @@ CREATE OR REPLACE FUNCTION queen._lock_topic_partitions(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_groups queen._push_group[] := ARRAY(
+        -- _lock_partitions reads only the second field, partition_id. It returns NULL for a row that it has not locked.
         SELECT ROW(NULL, t.partition_id, NULL, NULL, NULL, NULL, NULL, NULL)::queen._push_group
         FROM unnest(p_topics, p_partitions) u (topic, partition)
         CROSS JOIN LATERAL queen._find_topic_partition(p_tenant_id, u.topic, u.partition) t
@@ -37,13 +38,15 @@ CREATE OR REPLACE FUNCTION queen._store_batches(
 LANGUAGE plpgsql VOLATILE
 AS $$
 DECLARE
-    v_ends integer[];
-    v_items integer[];
+    v_ends integer[]; -- the number of messages up to the end of each batch
+    v_items integer[]; -- the positions of the messages to store, from 0
     v_groups queen._push_group[];
+    -- A group is the consecutive messages for one partition. This one precedes the first: grp is -1, first_item 1 and last_item 0.
     r_group queen._push_group := ROW(-1, NULL, 1, 0, 0, NULL, NULL, NULL)::queen._push_group;
     v_max_time bigint;
     v_max_times bigint[];
 BEGIN
+    -- Remove the messages of the batches that are left out.
     IF array_position(p_partition_ids, NULL) IS NOT NULL THEN
         v_ends := queen._running_sums(p_counts);
         v_items := ARRAY(

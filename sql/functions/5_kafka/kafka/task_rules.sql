@@ -7,6 +7,8 @@ CREATE OR REPLACE FUNCTION queen._kafka_refusal(p_rules jsonb, p_in_transaction 
 RETURNS text
 LANGUAGE plpgsql IMMUTABLE AS $$
 BEGIN
+    -- _stored_call tells how a worker would read a payload. The header regent-arguments already says that it has the arguments by
+    -- name.
     IF p_rules #> '{parameters,firstMembers}' <> '[]' THEN
         IF EXISTS (
             SELECT FROM unnest(p_payloads, p_headers::jsonb[]) u (payload, headers)

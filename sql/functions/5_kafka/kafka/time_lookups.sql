@@ -1,5 +1,5 @@
 /*
- * Returns the first record with a timestamp of at least p_ms, or NULL.
+ * Returns the first record with a timestamp of at least p_ms, or NULL: at is its offset, and ms its timestamp.
  *
  * Bounds:    the records of one row of log_times, and those that it does not cover yet. If the latest records have been
  *            deleted, the maximums are too high: then also the rows that they affect.
@@ -17,6 +17,8 @@ LANGUAGE plpgsql STABLE STRICT AS $$
 DECLARE
     r_span record;
 BEGIN
+    -- The spans of offsets that can have such a record, in order: first rows of log_times, and then the rest of the log.
+    -- running_max never falls, so its order is that of the offsets.
     FOR r_span IN
         (SELECT greatest(t.first_offset, p_log_start) AS first_offset, t.next_offset FROM queen.log_times t
          WHERE t.partition_id = p_partition_id AND t.running_max >= p_ms
@@ -50,10 +52,11 @@ LANGUAGE plpgsql STABLE AS $$
 DECLARE
     r_span record;
     r_segment record;
-    v_max bigint := -1;
+    v_max bigint := -1; -- Kafka's value for no timestamp
 BEGIN
     -- The loops go from the highest bound down, and end when no record can be later than the one found.
     FOR r_span IN
+        -- The part that log_times does not cover has no known bound, so it is always read.
         SELECT e.next_offset AS first_offset, p_head + 1 AS next_offset, NULL::bigint AS max_time
         FROM queen._time_index_end(p_partition_id, p_log_start) e
         UNION ALL

@@ -1,15 +1,19 @@
 -- Returns the settings of a topic, with Kafka's names and types. The first five are queue options.
 -- max.message.bytes and message.timestamp.* act as in Kafka, and _spared_limits reads three more. The others concern a
 -- broker's files and replicas, and are only stored, because tools send them.
+--
+-- A value must match pattern, and a number must also lie within bounds. Where the list below has NULL for either, the type decides.
+-- Its columns are name, type, default_value, pattern, bounds and option, which is the value that the queue's options imply.
 CREATE OR REPLACE FUNCTION queen._topic_settings(r_queue queen.queues)
 RETURNS TABLE (name text, type text, default_value text, value text, is_option boolean, pattern text, bounds numrange)
 LANGUAGE sql STABLE AS $$
-    SELECT s.name, s.type, s.default_value, coalesce(s.option, r_queue.kafka_settings ->> s.name, s.default_value),
-           s.option IS NOT NULL,
+    SELECT s.name, s.type, s.default_value, coalesce(s.option, r_queue.kafka_settings ->> s.name, s.default_value) AS value,
+           s.option IS NOT NULL AS is_option,
            coalesce(s.pattern, CASE s.type WHEN 'boolean' THEN 'true|false' WHEN 'double'
-               THEN '([01][.]?|[0-9]?[.][0-9]+)([eE]-?[0-9]{1,3})?' WHEN 'list' THEN '.*' ELSE '-?[0-9]{1,19}' END),
+               THEN '([01][.]?|[0-9]?[.][0-9]+)([eE]-?[0-9]{1,3})?' WHEN 'list' THEN '.*' ELSE '-?[0-9]{1,19}' END) AS pattern,
+           -- The intersection with the range of a 32-bit or 64-bit integer.
            coalesce(s.bounds::numrange, '(,)') * CASE s.type WHEN 'int' THEN '[-2147483648,2147483647]'
-               ELSE '[-9223372036854775808,9223372036854775807]' END::numrange
+               ELSE '[-9223372036854775808,9223372036854775807]' END::numrange AS bounds
     FROM (VALUES
         ('cleanup.policy', 'list', 'delete', 'delete|compact|compact,delete|delete,compact', NULL,
             r_queue.cleanup_policy),
@@ -84,7 +88,7 @@ BEGIN
         IF NOT FOUND THEN
             PERFORM queen._raise('QN400', format('%s is not a setting of a topic', to_json(r_change.name)), 'settings');
         END IF;
-        v_value := regexp_replace(btrim(r_change.value), ' *, *', ',', 'g');
+        v_value := regexp_replace(btrim(r_change.value), ' *, *', ',', 'g'); -- removes the spaces around commas
         v_value := CASE
             WHEN r_change.operation = 1 THEN r_setting.default_value
             WHEN r_change.operation = 0 AND r_setting.type = 'boolean' THEN lower(v_value COLLATE "C")
@@ -94,6 +98,7 @@ BEGIN
                 WHERE e <> '' AND (r_change.operation = 2 OR e <> ALL (string_to_array(v_value, ',')))
                 ORDER BY e), ',')
         END;
+        -- Refuse a value that is NULL, does not match or is out of bounds. The CASE keeps the cast from seeing other text.
         IF (CASE WHEN (v_value ~ ('^(' || r_setting.pattern || ')$')) IS NOT TRUE THEN true
             WHEN r_setting.type IN ('int', 'long', 'double')
                 THEN NOT v_value::numeric <@ r_setting.bounds END) THEN
@@ -106,6 +111,8 @@ BEGIN
         -- The stored cleanup.policy only tells _spared_limits that a Kafka client has asked for compaction.
         IF NOT r_setting.is_option OR r_change.name = 'cleanup.policy' THEN
             UPDATE queen.queues q
+            -- A NULL removes the setting, as when its default is restored. append_times has the periods in which the topic had
+            -- LogAppendTime, so that a change does not affect the timestamps of earlier records.
             SET kafka_settings = jsonb_strip_nulls(coalesce(q.kafka_settings, '{}')
                 || jsonb_build_object(r_change.name, CASE WHEN r_change.operation <> 1
                     AND (r_change.name, v_value) <> ('cleanup.policy', 'delete') THEN v_value END)),

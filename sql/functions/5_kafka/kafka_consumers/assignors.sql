@@ -1,3 +1,6 @@
+-- A partition's target is the member that should read it, and its owner the one that does; see states.sql. The assignors set only
+-- targets. They store them with INSERT ... ON CONFLICT, although every row exists.
+
 /*
  * Chooses the targets of a group's generation, with the assignor that most members ask for.
  *
@@ -13,6 +16,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_topics record;
 BEGIN
+    -- A delay is at most ten seconds. One of more than a minute is left from before the clock was set back.
     IF r_group.delayed_until BETWEEN clock_timestamp() AND clock_timestamp() + interval '1 minute' THEN
         RETURN r_group;
     ELSIF EXISTS (SELECT FROM queen.kafka_members m WHERE m.group_id = r_group.id AND m.epoch = r_group.generation) THEN
@@ -22,6 +26,7 @@ BEGIN
         SELECT DISTINCT unnest(m.topics) FROM queen.kafka_members m WHERE m.group_id = r_group.id ORDER BY 1);
     PERFORM queen._kafka_lock_unclaimed(r_group, r_group.topics);
     SELECT * INTO r_topics FROM queen._kafka_assignable_topics(r_group);
+    -- The topics or their sizes have changed: add the new partitions, and take the targets from those of other topics.
     IF r_topics.hash IS DISTINCT FROM r_group.topics_hash THEN
         INSERT INTO queen.kafka_assignments (group_id, queue_id, partition, topic)
         SELECT r_group.id, t.id, generate_series(0, t.size - 1), t.name
@@ -34,8 +39,9 @@ BEGIN
     SET state = 'Reconciling', assigned_generation = g.generation, topics = r_group.topics, topics_hash = r_topics.hash,
         delayed_until = (
             SELECT clock_timestamp() + least(sum(s) * interval '0.1 ms', '10 seconds') FROM unnest(r_topics.sizes) s
-            HAVING sum(s) > 1024),
+            HAVING sum(s) > 1024), -- a smaller group does not wait
         protocol = (
+            -- protocols[1] is the assignor that a member asks for, if any. DESC lets uniform win a tie with range.
             SELECT coalesce(mode() WITHIN GROUP (ORDER BY m.protocols[1] DESC), 'uniform')
             FROM queen.kafka_members m WHERE m.group_id = g.id)
     WHERE g.id = r_group.id
@@ -76,6 +82,7 @@ BEGIN
         WHERE x.group_id = r_group.id AND x.queue_id = ANY (pool.queue_ids)
     ) assignment
     CROSS JOIN LATERAL (
+        -- 8 partitions for 3 members have the share 2 and 2 extra, so the members get 0 to 2, 3 to 5, and 6 and 7.
         SELECT assignment.size / cardinality(pool.member_ids), assignment.size % cardinality(pool.member_ids)
     ) division (share, extra)
     CROSS JOIN LATERAL (
@@ -99,7 +106,7 @@ BEGIN
     FOREACH r_pool IN ARRAY v_pools LOOP
         UPDATE queen.kafka_assignments a SET target = CASE WHEN a.owner = ANY (r_pool.member_ids) THEN a.owner END
         WHERE a.group_id = r_group.id AND a.queue_id = ANY (r_pool.queue_ids)
-          AND coalesce(a.target <> ALL (r_pool.member_ids), a.owner IS NOT NULL);
+          AND coalesce(a.target <> ALL (r_pool.member_ids), a.owner IS NOT NULL); -- its target is no subscriber, or it has only an owner
     END LOOP;
     -- Loops, because a pool changes the loads with which the others must reckon. One pass leaves a valid assignment.
     FOR i IN 1..10 LOOP
@@ -117,6 +124,9 @@ END $$;
  * Each member has numbered places for them, and the load of a place is its number plus the member's partitions in other
  * pools. As many places are chosen as there are partitions: those with the lowest loads, and among equal ones those
  * that are occupied. The partitions outside them are then dealt to the chosen places that are free.
+ *
+ * For example, A is the target of all four partitions when B joins. Each has the places 1 and 2, and all four are chosen. The
+ * partitions in A's places 3 and 4 are outside them, and go to B.
  */
 CREATE OR REPLACE FUNCTION queen._kafka_balance_pool(p_group_id uuid, r_pool queen._kafka_pool) RETURNS bigint
 LANGUAGE plpgsql VOLATILE AS $$
@@ -130,6 +140,8 @@ BEGIN
         FROM queen.kafka_assignments a, LATERAL (SELECT (a.owner = a.target AND NOT a.revoked) IS TRUE) r (is_read)
         WHERE a.group_id = p_group_id AND a.queue_id = ANY (r_pool.queue_ids)
     ), members AS MATERIALIZED (
+        -- Each member with its position in the pool (rank) and the number of its partitions in other pools. The first branch has
+        -- one row for each member, hence the - 1.
         SELECT m.id, max(m.rank) AS rank, count(*) - 1 AS others
         FROM (
             SELECT * FROM unnest(r_pool.member_ids) WITH ORDINALITY
@@ -138,14 +150,16 @@ BEGIN
         ) m (id, rank)
         GROUP BY m.id HAVING max(m.rank) IS NOT NULL
     ), totals AS MATERIALIZED (
+        -- No place above the average load, rounded up, is needed.
         SELECT p.size, ceil((p.size + sum(m.others)) / count(*))::bigint AS highest_load
         FROM (SELECT count(*) FROM partitions) p (size), members m GROUP BY p.size
     ), places AS (
         SELECT m.id, m.rank, n.place, m.others + n.place AS load
         FROM totals t, members m, generate_series(1, least(t.size, t.highest_load - m.others)) n (place)
     ), choice AS MATERIALIZED (
-        SELECT l.id, l.rank, l.load, p.queue_id, p.partition, p.topic, (SELECT t.size FROM totals t)
-               >= row_number() OVER (ORDER BY l.load, p.is_read DESC NULLS LAST, l.rank) AS chosen
+        -- Each place with its partition. A free place has no queue_id. A partition without a place has no load, and sorts last.
+        SELECT l.id, l.rank, l.load, p.queue_id, p.partition, p.topic,
+               (SELECT t.size FROM totals t) >= row_number() OVER (ORDER BY l.load, p.is_read DESC NULLS LAST, l.rank) AS chosen
         FROM places l FULL JOIN partitions p ON p.target = l.id AND p.place = l.place
     )
     INSERT INTO queen.kafka_assignments (group_id, queue_id, partition, topic, target)

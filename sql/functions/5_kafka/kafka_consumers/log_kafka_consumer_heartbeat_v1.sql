@@ -1,8 +1,9 @@
 /*
  * Answers ConsumerGroupHeartbeat. The epoch 0 joins, -1 leaves, and -2 leaves for a restart. Except in a join, NULL
  * stands for an unchanged argument, and an empty pattern for none. p_matches has the topics that match each pattern.
- * p_topic_ids and p_partitions list the partitions that the member is reading. p_server_id and p_report_ms are as in
- * log_kafka_heartbeat_v1: with them, a heartbeat that changes nothing neither locks the group nor writes its rows.
+ * p_topic_ids and p_partitions list the partitions that the member is reading. A server that passes p_server_id promises
+ * to report it if no further heartbeat arrives within p_report_ms. Then a heartbeat that changes nothing neither
+ * locks the group nor writes its rows.
  *
  * Locks:     if there is something to write, the group's row, the queues that it claims or gives up, and one of its
  *            activity rows; last, the server's advisory lock.
@@ -48,6 +49,7 @@ BEGIN
     PERFORM queen._check_lengths('p_topic_ids', queen._list_length(coalesce(p_topic_ids, '{}')),
         queen._list_length(coalesce(p_partitions, '{}'))),
         queen._check_lengths('p_topics', queen._list_length(p_topics));
+    -- 1. Put the arguments into the form of a member's row.
     r_sent.member_id := p_member_id;
     r_sent.epoch := p_epoch;
     r_sent.instance_id := p_instance_id;
@@ -62,6 +64,8 @@ BEGIN
     r_sent.pattern := coalesce(p_pattern, CASE WHEN p_epoch = 0 THEN '' END);
     r_sent.matches := CASE WHEN r_sent.pattern IS NOT NULL THEN queen._kafka_matches(p_matches, r_sent.pattern) END;
 
+    -- 2. Answer without a lock if nothing has changed. r_outcome.error stays NULL until the heartbeat is decided, and is empty for
+    -- success.
     IF queen._kafka_is_regular(r_group, r_member, r_sent, p_topic_ids, p_partitions)
         AND NOT EXISTS (SELECT FROM queen._kafka_outdated_patterns(r_group.id, p_matches)) THEN
         SELECT * INTO r_topics FROM queen._kafka_assignable_topics(r_group);
@@ -70,13 +74,15 @@ BEGIN
             r_outcome := queen._kafka_outcome('', r_topics.reason);
         END IF;
     END IF;
+    -- 3. Otherwise validate it.
     IF r_outcome.error IS NULL THEN
         r_outcome := coalesce(
             CASE WHEN p_epoch = 0 AND (r_sent.rebalance_timeout IS NULL OR p_topic_ids IS DISTINCT FROM '{}'
-                OR p_topics IS NULL AND p_pattern IS NULL) THEN queen._kafka_outcome('INVALID_REQUEST',
+                OR (p_topics IS NULL AND p_pattern IS NULL)) THEN queen._kafka_outcome('INVALID_REQUEST',
                 'a join needs a rebalance timeout, topics or a pattern, and an empty list of partitions') END,
             queen._kafka_check_sent(v_tenant, p_group, r_sent));
     END IF;
+    -- 4. Lock the group and apply it.
     IF r_outcome.error IS NULL THEN
         r_group := queen._kafka_lock_group(v_tenant, p_group, p_create => p_epoch = 0);
         r_group := queen._kafka_store_matches(r_group, p_matches);
@@ -86,7 +92,8 @@ BEGIN
         PERFORM queen._kafka_renew_session(r_group, p_member_id, p_server_id, p_report_ms)
         WHERE r_outcome.error = '' AND p_epoch >= 0;
     END IF;
-    -- A client sends all fields after an error, when it may have missed an answer.
+    -- 5. Answer. The last argument says whether the request had all fields. A client sends them after an error, when it may have
+    -- missed an answer, so it gets its assignment again.
     RETURN NEXT queen._kafka_answer_heartbeat(r_outcome,
         CASE WHEN r_outcome.error = '' AND p_epoch >= 0 THEN r_member END,
         p_topic_ids IS NOT NULL AND r_sent.rebalance_timeout IS NOT NULL AND num_nonnulls(p_topics, p_pattern) > 0);
@@ -105,6 +112,7 @@ CREATE OR REPLACE FUNCTION queen._kafka_apply_heartbeat(
 ) RETURNS queen.kafka_outcome_row
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
+    -- The stored member with the heartbeat's instance id, or else with its member id: false sorts first.
     r_known queen.kafka_members := (
         SELECT m FROM queen.kafka_members m
         WHERE r_group.type = 'consumer' AND m.group_id = r_group.id
@@ -149,6 +157,7 @@ BEGIN
     r_out.reason := r_outcome.reason;
     r_out.epoch := coalesce(r_member.epoch, 0);
     r_out.patterns := queen._kafka_watched_patterns(r_member);
+    -- The member waits if a partition has yet to reach it, or if the targets have yet to be chosen.
     r_out.waiting := EXISTS (
         SELECT FROM queen.kafka_assignments a
         WHERE a.group_id = r_member.group_id AND a.target = r_member.member_id AND a.owner IS DISTINCT FROM a.target

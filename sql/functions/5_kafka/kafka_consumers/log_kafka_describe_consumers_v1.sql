@@ -19,9 +19,9 @@ DECLARE
     v_owned jsonb := queen._kafka_partitions_by_member(r_group.id, p_targets => false);
     v_targets jsonb := queen._kafka_partitions_by_member(r_group.id, p_targets => true);
 BEGIN
-    IF r_group.type = 'consumer' AND r_group.protocol_type IS NOT NULL THEN
+    IF r_group.type = 'consumer' AND r_group.protocol_type IS NOT NULL THEN -- protocol_type is NULL after a deletion
         RETURN QUERY
-        SELECT '', r_group.state, r_group.generation, r_group.assigned_generation,
+        SELECT '' AS error, r_group.state, r_group.generation, r_group.assigned_generation,
             coalesce(r_group.protocol, 'uniform') COLLATE "default",
             coalesce(json_agg(json_build_object(
                 'memberId', m.member_id, 'instanceId', m.instance_id, 'rackId', m.rack_id, 'memberEpoch', m.epoch,
@@ -32,6 +32,7 @@ BEGIN
         FROM queen.kafka_members m WHERE m.group_id = r_group.id;
     ELSE
         RETURN QUERY
+        -- The error, followed by an empty state, two generations, the assignor and the members.
         SELECT coalesce((queen._kafka_check_name(p_group)).error, 'GROUP_ID_NOT_FOUND'), '', 0, 0, '', '[]'::json;
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);

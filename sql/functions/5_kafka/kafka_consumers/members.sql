@@ -1,4 +1,6 @@
 -- In these functions, r_sent has the fields of a heartbeat that describe its member. NULL stands for an unchanged one.
+-- Its epoch is 0 for a join, -1 for leaving, and -2 for leaving before a restart. A static member is one with an instance id. When it
+-- restarts, its successor has the same instance id and a new member id. states.sql lists the states of members.
 
 -- Returns a member with the settings and the subscription of a heartbeat.
 CREATE OR REPLACE FUNCTION queen._kafka_as_sent(r_member queen.kafka_members, r_sent queen.kafka_members)
@@ -52,6 +54,7 @@ BEGIN
             WHEN r_sent.protocols[1] NOT IN ('uniform', 'range') THEN queen._kafka_outcome('UNSUPPORTED_ASSIGNOR',
                 'group.remote.assignor must be uniform or range')
         END,
+        -- Applying r_sent to itself computes its derived fields, topics and metadata_bytes.
         queen._kafka_check_join(p_tenant_id, p_group, queen._kafka_as_join(queen._kafka_as_sent(r_sent, r_sent))));
 END $$;
 
@@ -62,14 +65,17 @@ RETURNS queen.kafka_outcome_row
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN CASE
+        -- In the first four cases, the instance id belongs to a member with another member id.
         -- A failover can lose the restart of a static member, whose successor must then join again instead of stopping.
         WHEN r_known.member_id <> r_sent.member_id AND r_sent.epoch > 0 AND r_known.state IN ('away', 'fenced')
             THEN queen._kafka_outcome('UNKNOWN_MEMBER_ID')
+        -- Only a join can take an instance id over.
         WHEN r_known.member_id <> r_sent.member_id AND r_sent.epoch <> 0 THEN queen._kafka_outcome('FENCED_INSTANCE_ID')
         WHEN r_known.member_id <> r_sent.member_id AND r_known.state = 'fenced'
             THEN queen._kafka_outcome('COORDINATOR_LOAD_IN_PROGRESS', format('after a seek or a failover, '
                 'group.instance.id %s is kept for its former member until the session of that has expired',
                 to_json(r_sent.instance_id)))
+        -- The former member must have left, and the new member id must be unused.
         WHEN r_known.member_id <> r_sent.member_id AND (r_known.state <> 'away' OR EXISTS (
             SELECT FROM queen.kafka_members m WHERE m.group_id = r_known.group_id AND m.member_id = r_sent.member_id
         )) THEN queen._kafka_outcome('UNRELEASED_INSTANCE_ID', format('group.instance.id %s is in use; close its '
@@ -77,6 +83,7 @@ BEGIN
         WHEN r_sent.epoch <> 0 AND r_known.member_id IS NULL THEN queen._kafka_outcome('UNKNOWN_MEMBER_ID')
         WHEN r_sent.epoch > 0 AND r_known.state = 'fenced' THEN queen._kafka_outcome('FENCED_MEMBER_EPOCH',
             'the group was moved or deleted, or the database has failed over; the member joins again')
+        -- A member that has missed an answer still has its previous epoch.
         WHEN r_sent.epoch > 0 AND r_sent.epoch NOT IN (r_known.epoch, r_known.previous_epoch)
             THEN queen._kafka_outcome('FENCED_MEMBER_EPOCH')
     END;
@@ -96,6 +103,7 @@ DECLARE
     r_new queen.kafka_members := queen._kafka_as_sent(CASE WHEN r_sent.epoch = 0 THEN r_sent ELSE r_known END, r_sent);
 BEGIN
     IF r_known.member_id IS NULL THEN
+        -- Pending members are left from classic joins. The new row has placeholders, which the UPDATE below replaces.
         DELETE FROM queen.kafka_members m WHERE m.group_id = r_group.id AND m.state = 'pending';
         INSERT INTO queen.kafka_members (group_id, member_id, state, client_id, client_host, session_timeout,
             rebalance_timeout)
@@ -117,6 +125,7 @@ BEGIN
             metadata_bytes = r_new.metadata_bytes
         WHERE m.group_id = r_group.id AND m.member_id = coalesce(r_known.member_id, r_sent.member_id);
     END IF;
+    -- The targets must be chosen again if the member's topics or assignor have changed, or the topics themselves.
     IF (r_new.topics, r_new.protocols) IS DISTINCT FROM (r_known.topics, r_known.protocols)
         OR r_group.topics_hash <> (SELECT t.hash FROM queen._kafka_assignable_topics(r_group) t) THEN
         RETURN queen._kafka_next_generation(r_group);

@@ -1,5 +1,8 @@
 -- In these functions, p_topic_ids and p_partitions are the partitions that a heartbeat reports as its member's. They
 -- are NULL if it has no report.
+--
+-- A partition's target is the member that should read it, and its owner the one that does. It is revoked once the owner has been told
+-- to give it up. A member is notified until it has reported its latest partitions, and then acknowledged; see states.sql.
 
 -- Reports whether a member owns exactly the given partitions.
 CREATE OR REPLACE FUNCTION queen._kafka_owns_exactly(
@@ -26,11 +29,13 @@ CREATE OR REPLACE FUNCTION queen._kafka_is_regular(
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN (r_member.state IN ('notified', 'acknowledged') AND r_sent.epoch = r_member.epoch
-        AND r_member.epoch = r_group.generation
+        AND r_member.epoch = r_group.generation -- the member is up to date
         AND r_member.instance_id IS NOT DISTINCT FROM coalesce(r_sent.instance_id, r_member.instance_id)
-        AND queen._kafka_as_sent(r_member, r_sent) IS NOT DISTINCT FROM r_member
+        AND queen._kafka_as_sent(r_member, r_sent) IS NOT DISTINCT FROM r_member -- its settings are the same
+        -- Its report, if any, would leave its state as it is.
         AND (p_topic_ids IS NULL
             OR (r_member.state = 'acknowledged') = queen._kafka_owns_exactly(r_member, p_topic_ids, p_partitions))
+        -- No free partition is waiting for it.
         AND (r_group.state = 'Stable' OR NOT EXISTS (
             SELECT FROM queen.kafka_assignments a
             WHERE a.group_id = r_group.id AND a.target = r_member.member_id AND a.owner IS NULL))) IS TRUE;
@@ -49,16 +54,19 @@ DECLARE
         SELECT m FROM queen.kafka_members m WHERE m.group_id = r_group.id AND m.member_id = r_sent.member_id);
     v_revoked boolean;
 BEGIN
+    -- 1. Revoke its partitions that have another target.
     UPDATE queen.kafka_assignments a SET revoked = true
     WHERE a.group_id = r_group.id AND a.owner = r_member.member_id AND a.target IS DISTINCT FROM a.owner
       AND NOT a.revoked;
     v_revoked := FOUND;
+    -- 2. Free the revoked ones that it no longer reports.
     UPDATE queen.kafka_assignments a SET owner = NULL, owner_epoch = NULL, revoked = false
     WHERE p_topic_ids IS NOT NULL AND a.group_id = r_group.id AND a.owner = r_member.member_id AND a.revoked
       AND (a.queue_id, a.partition) NOT IN (SELECT * FROM unnest(p_topic_ids, p_partitions));
     IF FOUND THEN
         r_member.revoke_by := NULL; -- the time for any others starts again
     END IF;
+    -- 3. While it has revoked partitions, it stays in its epoch. Otherwise it takes the free ones whose target it is.
     IF EXISTS (
         SELECT FROM queen.kafka_assignments a
         WHERE a.group_id = r_group.id AND a.owner = r_member.member_id AND a.revoked
@@ -102,11 +110,11 @@ CREATE OR REPLACE FUNCTION queen._kafka_epoch_error(
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN coalesce((
-        SELECT CASE WHEN p_epoch = m.epoch OR p_epoch < m.epoch AND NOT EXISTS (
+        SELECT CASE WHEN p_epoch = m.epoch OR (p_epoch < m.epoch AND NOT EXISTS (
             SELECT u.topic COLLATE "C", u.number FROM unnest(p_topics, p_partitions) u (topic, number)
             EXCEPT SELECT a.topic, a.partition FROM queen.kafka_assignments a
             WHERE a.group_id = r_group.id AND a.owner = p_member_id AND a.owner_epoch <= p_epoch
-        ) THEN '' ELSE 'STALE_MEMBER_EPOCH' END
+        )) THEN '' ELSE 'STALE_MEMBER_EPOCH' END
         FROM queen.kafka_members m
         WHERE m.group_id = r_group.id AND m.member_id = p_member_id AND m.state IN ('notified', 'acknowledged')
     ), 'UNKNOWN_MEMBER_ID');

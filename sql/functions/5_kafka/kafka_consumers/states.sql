@@ -55,6 +55,7 @@ BEGIN
     IF r_group.state = 'Assigning' THEN
         RETURN r_group;
     END IF;
+    -- A member that is away cannot report that it has given a partition up.
     UPDATE queen.kafka_assignments a SET owner = NULL, owner_epoch = NULL, revoked = false
     WHERE a.group_id = r_group.id AND (a.revoked OR a.target IS DISTINCT FROM a.owner) AND a.owner = ANY (ARRAY(
         SELECT m.member_id FROM queen.kafka_members m WHERE m.group_id = r_group.id AND m.state = 'away'));

@@ -44,6 +44,7 @@ CREATE OR REPLACE FUNCTION queen._kafka_watched_patterns(r_member queen.kafka_me
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN ARRAY(
+        -- All patterns of the group if this is its active member with the lowest id, and otherwise none.
         SELECT DISTINCT m.pattern FROM queen.kafka_members m
         WHERE m.group_id = r_member.group_id AND m.pattern <> '' AND NOT EXISTS (
             SELECT FROM queen.kafka_members x
@@ -51,6 +52,7 @@ BEGIN
               AND x.state IN ('notified', 'acknowledged')));
 END $$;
 
+-- Returns the sorted names that match one pattern.
 CREATE OR REPLACE FUNCTION queen._kafka_matches(p_matches jsonb, p_pattern text) RETURNS text[]
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT queen._kafka_sorted_names(ARRAY(SELECT jsonb_array_elements_text(p_matches -> p_pattern)))

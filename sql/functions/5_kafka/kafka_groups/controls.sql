@@ -49,6 +49,8 @@ BEGIN
     ELSIF EXISTS (
         SELECT FROM queen.group_activity a
         WHERE a.queue_id = p_queue_id AND a.consumer_group = p_group
+        -- A recent commit by a consumer that is no member, and no pop since. The negative bound allows for a clock that was set
+        -- back.
         HAVING clock_timestamp() - max(a.kafka_commit_at) BETWEEN '-6 minutes' AND '6 minutes'
            AND max(a.kafka_commit_at) > coalesce(max(a.popped_at), '-infinity')
     ) THEN

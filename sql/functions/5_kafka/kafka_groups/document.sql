@@ -45,12 +45,15 @@ $$;
  * Returns the names of a topic's partitions in a consumer's assignment. Every version of that begins with its version
  * number and a list of topics, each with its name and its partition numbers. A client has written it, so it may be
  * malformed, and then yields nothing.
+ *
+ * The layout, with sizes in bytes, is: version (2), number of topics (4), and for each topic the length of its name (2), the name, the
+ * number of its partitions (4) and each partition (4). A topic has at most 1,024 partitions.
  */
 CREATE OR REPLACE FUNCTION queen._kafka_assigned_partitions(p_assignment bytea, p_topic text) RETURNS text[]
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_bytes bytea := p_assignment || ''::bytea; -- reads a stored value once
-    v_at bigint := 6;
+    v_at bigint := 6; -- where the current topic begins, from 0
     v_name_size bigint;
     v_partitions bigint;
     v_numbers_at bigint;

@@ -12,6 +12,7 @@ CREATE OR REPLACE FUNCTION queen._kafka_answer_join(r_group queen.kafka_groups, 
 RETURNS queen.kafka_join_row
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
+    -- A refusal without an error supplies the defaults.
     r_out queen.kafka_join_row := queen._kafka_refuse_join(queen._kafka_outcome(), p_member_id);
 BEGIN
     r_out.waiting := (
@@ -71,6 +72,8 @@ BEGIN
         server_id = NULL;
     r_group := queen._kafka_release_queues(queen._kafka_claim_queues(r_group,
         ARRAY(SELECT t.id FROM queen._kafka_named_topics(r_group.tenant_id, r_join.topics) t)));
+    -- v_unchanged means that the member has joined before with the same protocols and metadata. A restarted static member causes a
+    -- rebalance only if another protocol now wins the vote.
     v_rebalance := CASE
         WHEN r_group.state = 'CompletingRebalance' THEN NOT v_unchanged
         WHEN r_group.state <> 'Stable' THEN true

@@ -12,6 +12,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_passed record;
 BEGIN
+    -- restricted_to is the last offset of a message for one group.
     -- A row loop, because almost no partition has such a message ahead of its cursor.
     FOR r_passed IN
         SELECT sent.id, part.first_offset, least(part.restricted_to, sent.next_offset - 1) AS last_offset
@@ -24,14 +25,15 @@ BEGIN
         ) part
     LOOP
         CONTINUE WHEN r_passed.first_offset > r_passed.last_offset;
-        PERFORM queen._file_dead_letter(r_passed.id, p_group, message.at, '',
-            'the Kafka consumers of the group cannot receive a message for one group; redrive it with allGroups', 0)
+        PERFORM queen._file_dead_letter(r_passed.id, p_group, message.at, /* transaction id */ '',
+            'the Kafka consumers of the group cannot receive a message for one group; redrive it with allGroups', /* retries */ 0)
         FROM queen.log_segments segment
         CROSS JOIN LATERAL generate_series(greatest(segment.base_offset, r_passed.first_offset),
             least(segment.end_offset, r_passed.last_offset)) message (at)
         -- The cursor may be inside a segment, which has at most 1,000 messages.
         WHERE segment.partition_id = r_passed.id
           AND segment.base_offset BETWEEN r_passed.first_offset - 999 AND r_passed.last_offset
+          -- The message must still be stored: a compacted segment lists its offsets, and an emptied one has no frames.
           AND segment.only_group = p_group AND coalesce(message.at = ANY (segment.offsets), segment.frames > 0)
           AND NOT EXISTS (
             SELECT FROM queen.log_dlq d

@@ -18,6 +18,7 @@ BEGIN
     -- A row loop, because each group is a state machine of its own.
     FOR r_group IN
         SELECT * FROM queen.kafka_groups g
+        -- A session has ended, or the group has no members (bool_or is then NULL) and has not changed for an hour.
         WHERE (p_tenant_id IS NULL OR g.tenant_id = p_tenant_id) AND coalesce(
             (SELECT bool_or(s.ends_at <= v_now) FROM queen._kafka_sessions(g.id) s),
             g.changed_at < v_old)

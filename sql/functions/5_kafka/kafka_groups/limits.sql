@@ -15,10 +15,12 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     END
 $$;
 
+-- Returns a result with the item 0. Without arguments it means success. The checks below return NULL if they find nothing wrong, so
+-- coalesce yields the first refusal.
 CREATE OR REPLACE FUNCTION queen._kafka_outcome(p_error text DEFAULT '', p_reason text DEFAULT '')
 RETURNS queen.kafka_outcome_row
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
-    SELECT 0, p_error, p_reason
+    SELECT 0 AS item, p_error, p_reason
 $$;
 
 -- Returns p_error with a reason if p_value is above the named limit, and otherwise NULL.
@@ -66,6 +68,7 @@ BEGIN
         queen._kafka_over_limit('topics', cardinality(r_join.topics), 'the member''s topics', 'INVALID_REQUEST'),
         queen._kafka_over_limit('member_bytes', r_join.metadata_bytes, 'the bytes of the member''s metadata',
             'INVALID_REQUEST'),
+        -- Only a new group counts against the tenant's limit.
         CASE WHEN NOT EXISTS (SELECT FROM queen.kafka_groups g WHERE g.tenant_id = p_tenant_id AND g.name = p_group)
             THEN queen._kafka_over_limit('groups', (SELECT count(*) + 1 FROM queen.kafka_groups g
                 WHERE g.tenant_id = p_tenant_id), 'the tenant''s groups in use', 'POLICY_VIOLATION') END);
@@ -87,7 +90,7 @@ BEGIN
         RETURN queen._kafka_outcome('COORDINATOR_LOAD_IN_PROGRESS', format('the group has members with '
             'group.protocol=%s; those with %s wait until all have left', r_group.type, r_join.group_type));
     ELSIF r_group.state <> 'Empty' AND r_group.type = 'classic' AND (r_group.protocol_type <> r_join.protocol_type
-        OR NOT r_join.protocols && queen._kafka_common_protocols(r_group.id)) THEN
+        OR NOT r_join.protocols && queen._kafka_common_protocols(r_group.id)) THEN -- it shares no protocol with the members
         RETURN queen._kafka_outcome('INCONSISTENT_GROUP_PROTOCOL', format('the members support only %s of type %s',
             to_json(queen._kafka_common_protocols(r_group.id)), to_json(r_group.protocol_type)));
     END IF;
@@ -97,6 +100,7 @@ BEGIN
         queen._kafka_over_limit('members', r_others.members + 1, 'the group''s members', 'GROUP_MAX_SIZE_REACHED'),
         queen._kafka_over_limit('group_bytes', r_others.bytes + r_join.metadata_bytes,
             'the bytes of all members'' metadata', 'GROUP_MAX_SIZE_REACHED'),
+        -- On a topic that it would claim, the group must have no pause or limit, and no consumers that pop.
         (SELECT c FROM unnest(v_unclaimed) q (id), queen._kafka_check_controls(q.id, r_group.name, p_waits => true) c
          WHERE c.error IS NOT NULL LIMIT 1),
         (SELECT queen._kafka_in_native_use(q.name) FROM queen.queues q

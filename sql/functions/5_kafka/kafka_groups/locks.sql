@@ -32,6 +32,7 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._kafka_lost_topic(r_group queen.kafka_groups) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
+    -- queue_ids are the topics that the group has claimed. Count those that are still usable.
     RETURN cardinality(r_group.queue_ids) > (
         SELECT count(*) FROM queen.queues q
         WHERE q.id = ANY (r_group.queue_ids) AND q.deleted_at IS NULL AND NOT (q.has_controls AND EXISTS (
@@ -48,11 +49,11 @@ DECLARE
     v_database_id text := queen._kafka_database_id();
     -- After a failover or a restore, members may be ahead of the log. They must join again and read the cursors. The
     -- timeline 0 is unknown.
-    v_failed_over boolean := v_timeline <> r_group.timeline AND 0 NOT IN (v_timeline, r_group.timeline)
+    v_failed_over boolean := (v_timeline <> r_group.timeline AND 0 NOT IN (v_timeline, r_group.timeline))
         OR v_database_id <> r_group.database_id;
     v_remove_all boolean := r_group.type = 'classic' AND (v_failed_over OR queen._kafka_lost_topic(r_group));
     v_removed text[];
-    v_ahead text[];
+    v_ahead text[]; -- the members that were last seen in the future
 BEGIN
     IF v_timeline NOT IN (0, r_group.timeline) OR v_database_id IS DISTINCT FROM r_group.database_id THEN
         UPDATE queen.kafka_groups g
@@ -62,8 +63,9 @@ BEGIN
     IF v_failed_over AND r_group.type = 'consumer' THEN
         r_group := queen._kafka_fence(r_group);
     END IF;
+    -- A member is removed if its session has ended, or if it has joined and has not synced by the group's deadline.
     SELECT array_agg(s.member_id) FILTER (WHERE v_remove_all OR s.ends_at <= v_now
-               OR s.state = 'joined' AND r_group.state <> 'PreparingRebalance' AND r_group.deadline <= v_now),
+               OR (s.state = 'joined' AND r_group.state <> 'PreparingRebalance' AND r_group.deadline <= v_now)),
            array_agg(s.member_id) FILTER (WHERE s.seen_until > clock_timestamp() + queen._kafka_server_lead())
     INTO v_removed, v_ahead
     FROM queen._kafka_sessions(r_group.id) s;
@@ -79,8 +81,12 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._kafka_is_settled(r_group queen.kafka_groups) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    RETURN (r_group.state IN ('Stable', 'Reconciling') AND queen.get_timeline_v1() IN (0, r_group.timeline)
-        AND queen._kafka_database_id() = r_group.database_id AND NOT queen._kafka_lost_topic(r_group) AND NOT EXISTS (
+    RETURN (r_group.state IN ('Stable', 'Reconciling')
+        AND queen.get_timeline_v1() IN (0, r_group.timeline) -- no failover
+        AND queen._kafka_database_id() = r_group.database_id -- no restore
+        AND NOT queen._kafka_lost_topic(r_group)
+        -- No member has yet to sync, has expired, or was last seen in the future.
+        AND NOT EXISTS (
             SELECT FROM queen._kafka_sessions(r_group.id) s
             WHERE s.state = 'joined' OR s.ends_at <= clock_timestamp()
                OR s.seen_until > clock_timestamp() + queen._kafka_server_lead())) IS TRUE;
@@ -90,6 +96,7 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._kafka_member_error(p_group_id uuid, p_member_id text, p_instance_id text)
 RETURNS text
 LANGUAGE sql STABLE AS $$
+    -- A static member is found by its instance id. Only the members of a classic group have a NULL epoch.
     SELECT coalesce(CASE WHEN p_instance_id IS NOT NULL THEN (
         SELECT CASE WHEN m.member_id = p_member_id THEN '' ELSE 'FENCED_INSTANCE_ID' END
         FROM queen.kafka_members m WHERE m.group_id = p_group_id AND m.instance_id = p_instance_id AND m.epoch IS NULL
@@ -111,7 +118,8 @@ LANGUAGE sql STABLE AS $$
         CASE WHEN p_generation IS DISTINCT FROM r_group.generation THEN 'ILLEGAL_GENERATION' ELSE '' END)
 $$;
 
--- Reports whether unrecorded heartbeats are keeping a member alive, so that its commits need not.
+-- Reports whether unrecorded heartbeats are keeping a member alive, so that its commits need not. Such heartbeats advance only
+-- the seen_until of their server, which is set up to _kafka_server_lead ahead of the clock.
 CREATE OR REPLACE FUNCTION queen._kafka_sends_heartbeats(p_group_id uuid, p_member_id text) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN

@@ -19,6 +19,7 @@ DECLARE
     v_timeout text := queen._limit_lock_wait();
     v_tenant uuid := queen._tenant(p_tenant_id);
     r_group queen.kafka_groups;
+    -- A refusal without an error supplies the defaults.
     r_out queen.kafka_join_row := queen._kafka_refuse_join(queen._kafka_outcome(), p_member_id);
 BEGIN
     IF queen._kafka_still_waits(v_tenant, p_group, p_member_id, 'PreparingRebalance', 'joining') THEN

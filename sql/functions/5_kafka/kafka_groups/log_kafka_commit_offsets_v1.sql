@@ -3,6 +3,9 @@
  * commit without a generation comes from a consumer that assigns itself partitions, or from an administrator.
  * With a transactional id, it answers TxnOffsetCommit, and the cursors move only when that transaction commits.
  *
+ * A negative p_generation means none. p_producer_id and p_epoch identify the producer of the transaction. In a result, item is the
+ * element's position from 0, and error is empty if it was committed.
+ *
  * Locks:     the row of the transactional id, if there is one; the group's row; the queues that it claims, FOR NO KEY
  *            UPDATE in id order; the (tenant, group) advisory lock; partitions without a cursor FOR KEY SHARE; the
  *            cursors in id order; one of the group's activity rows.
@@ -36,14 +39,15 @@ DECLARE
     r_group queen.kafka_groups;
     r_refusal queen.kafka_outcome_row := coalesce(queen._kafka_check_name(p_group),
         queen._kafka_over_limit('partitions', cardinality(p_topics), 'the partitions of a commit', 'INVALID_REQUEST'));
-    v_in_native_use uuid[];
-    v_controlled uuid[];
-    v_deleted text[];
-    v_outcomes queen.kafka_outcome_row[];
-    r_valid record;
+    v_in_native_use uuid[]; -- the topics on which Regent's own consumers are using the group
+    v_controlled uuid[]; -- those on which the group is paused or limited, or runs a task
+    v_deleted text[]; -- those that were deleted while the member owned partitions of them
+    v_outcomes queen.kafka_outcome_row[]; -- one for each element
+    r_valid record; -- arrays of the accepted elements
 BEGIN
     PERFORM queen._check_lengths('p_topics', queen._list_length(p_topics), queen._list_length(p_partitions),
         queen._list_length(p_offsets), queen._list_length(p_metadata), queen._list_length(p_leader_epochs));
+    -- 1. Check the producer and the member. A refusal applies to every element.
     IF r_refusal.error IS NULL AND p_transactional_id IS NOT NULL THEN
         r_txn := queen._kafka_lock_producer(v_tenant, p_transactional_id, p_producer_id, p_epoch);
         r_refusal := coalesce(queen._kafka_check_producer(r_txn, p_producer_id, p_epoch), CASE
@@ -61,6 +65,8 @@ BEGIN
         RETURN;
     END IF;
 
+    -- 2. Find the topics that refuse the commit, and lock the cursors. Those that the group has claimed (queue_ids) were checked
+    -- then.
     v_in_native_use := ARRAY(
         SELECT t.id FROM queen._kafka_named_topics(v_tenant, p_topics) t
         WHERE (t.id = ANY (r_group.queue_ids)) IS NOT TRUE AND queen._has_native_consumers(t.id, p_group));
@@ -77,6 +83,7 @@ BEGIN
     PERFORM queen._kafka_lock_cursors(v_tenant, p_group,
         ARRAY(SELECT r.partition_id FROM queen._kafka_requested_partitions(v_tenant, p_topics, p_partitions) r));
 
+    -- 3. Decide on each element.
     v_outcomes := ARRAY(
         SELECT CASE
             WHEN r.error IS NOT NULL THEN queen._kafka_outcome(r.error)
@@ -88,7 +95,7 @@ BEGIN
             WHEN u.next_offset IS NULL THEN queen._kafka_outcome('OFFSET_OUT_OF_RANGE', 'the offset must not be null')
             WHEN r.queue_id = ANY (v_controlled) THEN queen._kafka_check_controls(r.queue_id, p_group, p_waits => false)
             WHEN r.queue_id = ANY (v_in_native_use)
-                OR c.worker_id IS NOT NULL AND c.lease_expires_at > clock_timestamp()
+                OR (c.worker_id IS NOT NULL AND c.lease_expires_at > clock_timestamp()) -- the cursor has a live lease
                 THEN queen._kafka_in_native_use(r.topic)
             ELSE queen._kafka_outcome() END
         FROM queen._kafka_requested_partitions(v_tenant, p_topics, p_partitions) r
@@ -98,7 +105,7 @@ BEGIN
             WHERE x.partition_id = r.partition_id AND x.consumer_group = p_group OFFSET 0
         ) c ON true
         ORDER BY r.item);
-    -- If a partition is repeated, its last offset applies.
+    -- 4. Store the accepted offsets. If a partition is repeated, its last offset applies. The leader epoch -1 means none.
     SELECT array_agg(a.partition_id) AS ids, array_agg(a.next_offset) AS offsets, array_agg(a.metadata) AS metadata,
         array_agg(a.epoch) AS epochs
     INTO r_valid
@@ -116,6 +123,7 @@ BEGIN
         PERFORM queen._kafka_store_cursors(p_group, r_valid.ids, r_valid.offsets, r_valid.metadata, p_staged_at => NULL,
             p_leader_epochs => r_valid.epochs);
     END IF;
+    -- A consumer that is no member is known only by its commits.
     PERFORM queen._kafka_record_commit(p.queue_id, p_group) FROM queen.log_partitions p
     WHERE p_generation < 0 AND p.id = ANY (r_valid.ids) GROUP BY p.queue_id;
     RETURN QUERY
@@ -140,9 +148,10 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_error text;
 BEGIN
-    -- Older transactional producers do not know their consumer's member id.
+    -- A commit without a generation is accepted if the group has no members, or from an older transactional producer, which does
+    -- not know its consumer's member id.
     IF p_generation < 0 AND (coalesce(r_group.state, 'Empty') = 'Empty'
-        OR p_transactional AND p_member_id = '' AND p_instance_id IS NULL) THEN
+        OR (p_transactional AND p_member_id = '' AND p_instance_id IS NULL)) THEN
         RETURN '';
     ELSIF r_group.id IS NULL THEN
         RETURN 'ILLEGAL_GENERATION';
@@ -151,6 +160,7 @@ BEGIN
         -- Producers do not know the newer error.
         RETURN CASE WHEN p_transactional AND v_error = 'STALE_MEMBER_EPOCH' THEN 'ILLEGAL_GENERATION' ELSE v_error END;
     END IF;
+    -- Both check the member. _kafka_admit also renews its session.
     v_error := CASE WHEN queen._kafka_sends_heartbeats(r_group.id, p_member_id)
         THEN queen._kafka_generation_error(r_group, p_member_id, p_instance_id, p_generation)
         ELSE queen._kafka_admit(r_group, p_member_id, p_instance_id, p_generation) END;

@@ -24,9 +24,10 @@ DECLARE
         queen._kafka_over_limit('partitions', cardinality(p_topics), 'the partitions to delete', 'INVALID_REQUEST'),
         CASE WHEN NOT queen._kafka_group_exists(v_tenant, p_group, r_group)
                 THEN queen._kafka_outcome('GROUP_ID_NOT_FOUND')
+            -- The topics of members are known only for the protocol type consumer.
             WHEN r_group.state <> 'Empty' AND r_group.protocol_type <> 'consumer'
                 THEN queen._kafka_outcome('NON_EMPTY_GROUP') END);
-    v_in_use uuid[];
+    v_in_use uuid[]; -- the topics on which the group has consumers or runs a task
     v_ids uuid[];
 BEGIN
     PERFORM queen._check_lengths('p_topics', queen._list_length(p_topics), queen._list_length(p_partitions));
@@ -48,7 +49,7 @@ BEGIN
         PERFORM queen._kafka_moved_back(p_group, v_ids);
         RETURN QUERY
         SELECT r.item,
-               coalesce(r.error, CASE WHEN r.queue_id = ANY (v_in_use) THEN 'GROUP_SUBSCRIBED_TO_TOPIC' END, ''), ''
+               coalesce(r.error, CASE WHEN r.queue_id = ANY (v_in_use) THEN 'GROUP_SUBSCRIBED_TO_TOPIC' END, ''), '' AS reason
         FROM queen._kafka_requested_partitions(v_tenant, p_topics, p_partitions) r
         ORDER BY r.item;
     END IF;

@@ -19,7 +19,7 @@ DECLARE
     v_exists boolean := queen._kafka_group_exists(v_tenant, p_group, r_group);
     v_protocol text;
 BEGIN
-    IF r_group.type = 'consumer' AND r_group.protocol_type IS NOT NULL THEN
+    IF r_group.type = 'consumer' AND r_group.protocol_type IS NOT NULL THEN -- protocol_type is NULL after a deletion
         r_group := NULL;
         v_exists := false;
     END IF;

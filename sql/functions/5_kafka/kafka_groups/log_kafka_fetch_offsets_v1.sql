@@ -7,6 +7,8 @@
  * Native consumers continue at the log start if retention has passed their cursor. Their position is therefore reported
  * as the log start, because a Kafka client would otherwise apply auto.offset.reset and might skip stored messages.
  *
+ * The columns are error, topic, partition, next_offset, metadata and leader_epoch. The offset -1 means none.
+ *
  * Locks:     with p_require_stable, the timed-out transactions that have staged offsets of the group, SKIP LOCKED.
  * Isolation: any; one statement reads the cursors and the staged offsets.
  * Bounds:    a few index lookups per partition.
@@ -36,6 +38,7 @@ BEGIN
         FROM queen._kafka_group_topics(v_tenant, p_group) t
         CROSS JOIN LATERAL (SELECT * FROM queen._spread_partitions(t.queue_id) OFFSET 0) p;
     END IF;
+    -- Add up the metadata only if it could exceed the limit.
     IF cardinality(p_topics)::bigint * queen._kafka_limit('offset_metadata_bytes') > p_max_bytes AND p_max_bytes < (
         SELECT sum((
             SELECT octet_length(c.kafka_metadata) FROM queen.log_consumers c
@@ -57,6 +60,8 @@ BEGIN
         LIMIT 1
     ) s ON true
     LEFT JOIN LATERAL (
+        -- outside is a committed offset that lay outside the log. A cursor without metadata was not set by a Kafka commit.
+        -- kafka_only is a subscription that has had no commit here, and so has no offset.
         SELECT coalesce(g.outside, greatest(g.committed + 1, CASE WHEN g.metadata IS NULL THEN p.log_start END))
             AS next_offset, g.metadata
         FROM queen.log_partitions p

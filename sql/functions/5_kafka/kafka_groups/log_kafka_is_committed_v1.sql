@@ -43,6 +43,8 @@ BEGIN
         AND queen._kafka_sends_heartbeats(r_group.id, p_member_id) AND queen._kafka_is_settled(r_group) THEN
         v_queue_ids := r_group.queue_ids;
     END IF;
+    -- Every element must be on such a topic, and its cursor must already have the offset, metadata and leader epoch (-1 for none).
+    -- The cursor must have no lease (worker_id), no offset outside the log (kafka_offset), and no offset staged by a transaction.
     RETURN v_queue_ids IS NOT NULL AND NOT EXISTS (
         SELECT FROM queen._kafka_requested_partitions(v_tenant, p_topics, p_partitions) r
         JOIN unnest(p_offsets, p_metadata) WITH ORDINALITY u (next_offset, metadata, ord) ON u.ord = r.item + 1

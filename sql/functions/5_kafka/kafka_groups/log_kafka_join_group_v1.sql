@@ -34,7 +34,7 @@ DECLARE
     r_group queen.kafka_groups;
     r_refusal queen.kafka_outcome_row;
     v_is_new boolean := coalesce(p_member_id, '') = '';
-    v_known_id text;
+    v_known_id text; -- the id under which the group knows the member, or NULL
 BEGIN
     r_join.group_type := 'classic';
     r_join.instance_id := p_instance_id;
@@ -65,7 +65,7 @@ BEGIN
             WHEN NOT v_is_new AND v_known_id <> p_member_id THEN queen._kafka_outcome('FENCED_INSTANCE_ID')
             ELSE queen._kafka_check_fit(r_group, r_join, v_known_id) END;
     END IF;
-    IF r_refusal.error IS NULL AND r_group.type <> 'classic' THEN
+    IF r_refusal.error IS NULL AND r_group.type <> 'classic' THEN -- an empty group takes the type of its first member
         UPDATE queen.kafka_groups g SET type = 'classic', protocol = NULL WHERE g.id = r_group.id
         RETURNING * INTO r_group;
     END IF;
@@ -79,8 +79,9 @@ BEGIN
             r_join.rebalance_timeout);
         RETURN NEXT queen._kafka_refuse_join(queen._kafka_outcome('MEMBER_ID_REQUIRED'), r_join.member_id);
     ELSE
-        IF p_initial_delay_ms > 0 AND (r_group.state = 'Empty' OR r_group.delayed_until > clock_timestamp()
-            AND queen._kafka_member_error(r_group.id, v_known_id, p_instance_id => NULL) <> '') THEN
+        -- The first member starts the delay, and each that is not a member yet starts it again while it lasts.
+        IF p_initial_delay_ms > 0 AND (r_group.state = 'Empty' OR (r_group.delayed_until > clock_timestamp()
+            AND queen._kafka_member_error(r_group.id, v_known_id, p_instance_id => NULL) <> '')) THEN
             UPDATE queen.kafka_groups g SET delayed_until = clock_timestamp() + p_initial_delay_ms * interval '1 ms'
             WHERE g.id = r_group.id RETURNING * INTO r_group;
         END IF;

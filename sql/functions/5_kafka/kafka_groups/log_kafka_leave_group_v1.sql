@@ -26,11 +26,13 @@ DECLARE
 BEGIN
     PERFORM queen._check_lengths('p_member_ids', queen._list_length(p_member_ids), queen._list_length(p_instance_ids));
     FOR i IN 1 .. coalesce(cardinality(p_member_ids), 0) LOOP
+        -- Find the member by its instance id if one is given, and else by its member id. A member that is named twice leaves once.
         SELECT m.member_id INTO v_member_id FROM queen.kafka_members m
         WHERE m.group_id = r_group.id AND r_refusal.error IS NULL AND m.member_id <> ALL (v_leaving) AND CASE
             WHEN p_instance_ids[i] IS NULL THEN m.member_id = p_member_ids[i]
             ELSE m.instance_id = p_instance_ids[i] END;
         r_out := coalesce(r_refusal, queen._kafka_outcome(CASE WHEN v_member_id IS NULL THEN 'UNKNOWN_MEMBER_ID'
+            -- The instance id now belongs to another member.
             WHEN p_member_ids[i] NOT IN ('', v_member_id) THEN 'FENCED_INSTANCE_ID' ELSE '' END));
         IF r_out.error = '' THEN
             v_leaving := array_append(v_leaving, v_member_id);

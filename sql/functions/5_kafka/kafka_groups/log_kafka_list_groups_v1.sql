@@ -17,10 +17,12 @@ DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
 BEGIN
     PERFORM queen._check_lengths('p_states', queen._list_length(p_states));
+    -- Apply the due transitions of up to 1,000 groups, so that their states are current.
     PERFORM queen._require_read_committed(), queen._kafka_sweep(v_tenant, 1000);
     RETURN QUERY
     SELECT coalesce(g.name, t.consumer_group) COLLATE "default", coalesce(g.state, 'Empty'),
            coalesce(g.protocol_type, '') COLLATE "default", coalesce(g.type, 'classic')
+    -- g has the groups that a member has joined, which have a protocol_type, and t those with a cursor on a topic.
     FROM (SELECT * FROM queen.kafka_groups x WHERE x.tenant_id = v_tenant AND x.protocol_type IS NOT NULL) g
     FULL JOIN (
         SELECT DISTINCT a.consumer_group

@@ -2,6 +2,8 @@
  * Answers SyncGroup. The leader passes an element of p_assignments for each of p_member_ids. A follower that must wait
  * for them repeats the call, which keeps it alive.
  *
+ * p_repeated marks such a repetition. In r_refusal, error is NULL until the request is decided, and empty if it is accepted.
+ *
  * Locks:     the group's row, at most once a second while the member must wait; then the queues that it claims, FOR NO
  *            KEY UPDATE in id order.
  * Isolation: READ COMMITTED only.
@@ -36,7 +38,7 @@ BEGIN
         r_group := queen._kafka_lock_group(v_tenant, p_group);
         r_refusal := queen._kafka_outcome(queen._kafka_admit(r_group, p_member_id, p_instance_id, p_generation));
     END IF;
-    IF r_refusal.error = '' AND r_group.id IS NOT NULL THEN
+    IF r_refusal.error = '' AND r_group.id IS NOT NULL THEN -- the group was locked above
         r_refusal := queen._kafka_sync(r_group, p_member_id, p_protocol_type, p_protocol, p_member_ids, p_assignments);
         -- The assignment is returned even if the next rebalance has begun. A follower that asks only every 250 ms would
         -- otherwise miss it whenever a cooperative member joins again at once.
@@ -72,12 +74,12 @@ DECLARE
 BEGIN
     IF p_protocol_type <> r_group.protocol_type OR p_protocol <> r_group.protocol THEN
         RETURN queen._kafka_outcome('INCONSISTENT_GROUP_PROTOCOL');
-    ELSIF r_group.state = 'PreparingRebalance' AND r_group.assigned_generation < r_group.generation THEN
+    ELSIF r_group.state = 'PreparingRebalance' AND r_group.assigned_generation < r_group.generation THEN -- no assignments came
         RETURN queen._kafka_outcome('REBALANCE_IN_PROGRESS');
     END IF;
     UPDATE queen.kafka_members m SET state = 'synced'
     WHERE m.group_id = r_group.id AND m.member_id = p_member_id AND m.state <> 'joining';
-    IF NOT FOUND THEN
+    IF NOT FOUND THEN -- the member has already joined the next rebalance
         RETURN queen._kafka_outcome('REBALANCE_IN_PROGRESS');
     ELSIF r_group.state = 'CompletingRebalance' AND r_group.leader = p_member_id THEN
         r_refusal := coalesce(

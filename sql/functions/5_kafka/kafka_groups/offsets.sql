@@ -1,5 +1,5 @@
 /*
- * Resolves the partitions of a request. error is set for one that does not exist. The function is inlined.
+ * Resolves the partitions of a request. item counts from 0, and error is set for one that does not exist. The function is inlined.
  *
  * Bounds:    two index lookups per element.
  */
@@ -15,7 +15,8 @@ LANGUAGE sql STABLE AS $$
 $$;
 
 /*
- * Returns a group's row of _read_positions, which would read those of all groups, or no row. kafka_only is set if the
+ * Returns a group's position in a partition: that of its cursor, or else where its subscription to the whole queue begins, or no
+ * row. committed is the last finished offset, which is one less than Kafka's committed offset. kafka_only is set if the
  * group has no cursor, and a subscription that does not decide where it starts. outside is the offset of the last
  * commit if that was outside the log and nobody has moved the cursor since. The function is inlined.
  *
@@ -24,11 +25,12 @@ $$;
 CREATE OR REPLACE FUNCTION queen._kafka_cursor(p_partition_id uuid, p_group text)
 RETURNS TABLE (committed bigint, metadata bytea, kafka_only boolean, outside bigint)
 LANGUAGE sql STABLE AS $$
-    SELECT c.committed, c.kafka_metadata, false, CASE WHEN c.committed = c.kafka_offset_at THEN c.kafka_offset END
+    SELECT c.committed, c.kafka_metadata, false AS kafka_only,
+        CASE WHEN c.committed = c.kafka_offset_at THEN c.kafka_offset END AS outside
     FROM queen.log_consumers c
     WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group
     UNION ALL
-    SELECT queen._unstarted_position(m, p_partition_id), NULL, m.kafka_only, NULL
+    SELECT queen._unstarted_position(m, p_partition_id) AS committed, NULL AS metadata, m.kafka_only, NULL AS outside
     FROM queen.consumer_groups_metadata m
     WHERE m.queue_id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = p_partition_id)
       AND m.consumer_group = p_group AND m.partition_name = '' AND m.namespace = '' AND m.task = '' AND NOT EXISTS (
@@ -120,6 +122,8 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_changed record;
 BEGIN
+    -- Collect the cursors that change. sent is the request, stored the present position and target the new one. The position -1 is
+    -- before the first offset. A cursor without Kafka metadata has had no commit, and so may not exist yet.
     SELECT array_agg(sent.id) AS ids, array_agg(target.committed) AS positions, array_agg(target.committed + 1) AS next_offsets,
         array_agg(nullif(sent.next_offset, target.committed + 1)) AS outside, array_agg(coalesce(sent.metadata, '')) AS metadata,
         array_agg(coalesce(stored.committed, -1)) AS earlier, bool_or(stored.metadata IS NULL) AS may_be_new,

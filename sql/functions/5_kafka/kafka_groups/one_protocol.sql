@@ -3,6 +3,9 @@
 --
 -- A pop that began before a claim was committed can still take a lease. Its messages are then delivered twice, but none
 -- is lost, because a commit does not move a leased cursor.
+--
+-- Native consumers are those that pop. A claim is stored on both sides: the group's queue_ids has the queue, and the queue's
+-- kafka_group_hashes has a hash of the group's name.
 
 -- Returns those of the named queues that are topics. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._kafka_named_topics(p_tenant_id uuid, p_topics text[])
@@ -29,10 +32,11 @@ BEGIN
     ) OR EXISTS (
         SELECT FROM queen.log_partitions p
         WHERE p.queue_id = p_queue_id AND (
-            SELECT c.worker_id IS NOT NULL AND c.lease_expires_at > v_now FROM queen.log_consumers c
+            SELECT c.worker_id IS NOT NULL AND c.lease_expires_at > v_now FROM queen.log_consumers c -- worker_id is the id of a lease
             WHERE c.partition_id = p.id AND c.consumer_group = p_group));
 END $$;
 
+-- Returns the refusal for a topic on which the group has native consumers. After the default error, clients try again.
 CREATE OR REPLACE FUNCTION queen._kafka_in_native_use(p_topic text, p_error text DEFAULT 'COORDINATOR_LOAD_IN_PROGRESS')
 RETURNS queen.kafka_outcome_row
 LANGUAGE sql STABLE AS $$
@@ -114,7 +118,7 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._kafka_evict(p_tenant_id uuid, p_group text, p_queue text) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r_group queen.kafka_groups := queen._kafka_lock_group(p_tenant_id, p_group, CASE WHEN p_queue IS NOT NULL
+    r_group queen.kafka_groups := queen._kafka_lock_group(p_tenant_id, p_group, /* p_create */ CASE WHEN p_queue IS NOT NULL
         THEN EXISTS (SELECT FROM queen._kafka_named_topics(p_tenant_id, ARRAY[p_queue]))
         ELSE EXISTS (SELECT FROM queen.queues q WHERE q.tenant_id = p_tenant_id AND q.deleted_at IS NULL
             AND q.numbered_partitions > 0) END);
@@ -126,15 +130,17 @@ BEGIN
         JOIN queen.queues q ON q.id = p.queue_id AND q.tenant_id = p_tenant_id AND q.name = coalesce(p_queue, q.name)
         WHERE x.consumer_group = r_group.name
         FOR UPDATE OF x SKIP LOCKED));
-    IF r_group.id IS NULL OR p_queue IS NOT NULL AND NOT EXISTS (
+    -- Nothing more is needed if the group has no row, or if no member subscribes to this queue or has partitions of it.
+    IF r_group.id IS NULL OR (p_queue IS NOT NULL AND NOT EXISTS (
         SELECT FROM queen.kafka_members m WHERE m.group_id = r_group.id AND p_queue = ANY (m.topics)
-        UNION ALL SELECT FROM queen.kafka_assignments a WHERE a.group_id = r_group.id AND a.topic = p_queue) THEN
+        UNION ALL SELECT FROM queen.kafka_assignments a WHERE a.group_id = r_group.id AND a.topic = p_queue)) THEN
         RETURN;
     ELSIF r_group.type = 'consumer' AND r_group.state <> 'Empty' THEN
         PERFORM queen._kafka_fence(r_group);
     ELSE
         PERFORM queen._kafka_remove(r_group,
             ARRAY(SELECT m.member_id FROM queen.kafka_members m WHERE m.group_id = r_group.id));
+        -- A NULL protocol_type means that no member has joined, so the row alone no longer makes the group exist.
         UPDATE queen.kafka_groups g SET protocol_type = NULL WHERE g.id = r_group.id AND p_queue IS NULL;
     END IF;
 END $$;

@@ -1,4 +1,6 @@
 -- Heartbeats of both protocols renew sessions with these functions. 2_log/limits/kafka_sessions.sql explains how.
+-- In short, a server that receives a member's heartbeats puts its id into the member's row once. Later heartbeats are unrecorded: they
+-- advance only the server's own seen_until. If they stop for p_report_ms, the server reports that.
 
 -- Reports whether a server that reports silence within p_report_ms already stands for a member's heartbeats.
 CREATE OR REPLACE FUNCTION queen._kafka_is_unrecorded(

@@ -118,17 +118,20 @@ BEGIN
     IF r_group.state <> 'PreparingRebalance' THEN
         RETURN r_group;
     ELSIF r_group.deadline <= clock_timestamp() THEN
+        -- Remove the members that have not joined again, except the static ones, which have an instance id.
         DELETE FROM queen.kafka_members m
         WHERE m.group_id = r_group.id AND m.state IN ('joined', 'synced') AND m.instance_id IS NULL;
     ELSIF (r_group.delayed_until > clock_timestamp()
         OR EXISTS (SELECT FROM queen.kafka_members m WHERE m.group_id = r_group.id AND m.state <> 'joining'))
         AND EXISTS (SELECT FROM queen.kafka_members m WHERE m.group_id = r_group.id AND m.state <> 'pending') THEN
+        -- The initial delay is not over or someone has yet to join, and the group is not empty.
         RETURN r_group;
     END IF;
+    -- The leader stays if it has joined again. Otherwise the oldest member that has joined succeeds it.
     r_group.leader := (
         SELECT m.member_id FROM queen.kafka_members m WHERE m.group_id = r_group.id AND m.state = 'joining'
         ORDER BY m.member_id IS DISTINCT FROM r_group.leader, m.created_at, m.member_id LIMIT 1);
-    r_group.protocol := queen._kafka_select_protocol(r_group.id);
+    r_group.protocol := queen._kafka_select_protocol(r_group.id); -- NULL if no member is left
     IF r_group.protocol IS NOT NULL AND r_group.leader IS NULL THEN
         -- Only static members are left, and none has joined. Wait until one does or their sessions expire.
         RETURN queen._kafka_release_queues(queen._kafka_enter(r_group, 'PreparingRebalance'));

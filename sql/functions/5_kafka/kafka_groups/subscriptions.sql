@@ -7,7 +7,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     INSERT INTO queen.consumer_groups_metadata (tenant_id, consumer_group, queue_id, subscription_mode,
         subscription_timestamp, kafka_only)
-    SELECT q.tenant_id, p_group, q.id, 'all', 'epoch', true
+    SELECT q.tenant_id, p_group, q.id, 'all' AS subscription_mode, 'epoch' AS subscription_timestamp, true AS kafka_only
     FROM queen.queues q WHERE q.id = ANY (p_queue_ids) AND q.deleted_at IS NULL
     ON CONFLICT (tenant_id, consumer_group, queue_id, partition_name, namespace, task) DO NOTHING;
     PERFORM queen._touch_group(q.id, p_group) FROM (SELECT DISTINCT unnest(p_queue_ids)) q (id);

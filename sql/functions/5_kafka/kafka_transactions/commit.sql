@@ -4,7 +4,7 @@ CREATE OR REPLACE FUNCTION queen._kafka_staged_partitions(r_txn queen.kafka_tran
 RETURNS TABLE (partition_id uuid, topic text, partition integer, messages integer, encryption_changed boolean)
 LANGUAGE sql STABLE AS $$
     SELECT b.partition_id, b.topic, b.partition, b.messages,
-           CASE WHEN t.encrypted THEN NOT b.all_sealed ELSE b.any_sealed END
+           CASE WHEN t.encrypted THEN NOT b.all_sealed ELSE b.any_sealed END -- sealed means encrypted by the server
     FROM (
         SELECT x.partition_id, x.topic, x.partition, sum(x.messages)::integer AS messages,
                bool_and(x.sealed) AS all_sealed, bool_or(x.sealed) AS any_sealed
@@ -43,20 +43,21 @@ BEGIN
         SELECT format('group %s was moved by a seek, deleted or taken over by other workers', to_json(g.name))
         FROM unnest(v_groups) g
         CROSS JOIN LATERAL (
-            SELECT p.queue_id, bool_or(o.overridden OR c.worker_id IS NOT NULL
-                AND c.lease_expires_at > clock_timestamp()) AS lost
+            SELECT p.queue_id, bool_or(o.overridden -- by a seek or a deletion of the group
+                OR (c.worker_id IS NOT NULL AND c.lease_expires_at > clock_timestamp())) AS lost -- or a pop holds a lease
             FROM queen.kafka_staged_offsets o
             JOIN queen.log_partitions p ON p.id = o.partition_id
             LEFT JOIN queen.log_consumers c ON c.partition_id = p.id AND c.consumer_group = g.name
             WHERE o.transaction_id = r_txn.id AND o.consumer_group = g.name
             GROUP BY p.queue_id
         ) q
-        WHERE q.lost OR q.queue_id <> ALL (g.queue_ids) AND queen._has_native_consumers(q.queue_id, g.name) LIMIT 1
+        -- On a topic that the group has not claimed (queue_ids), a recent pop is enough.
+        WHERE q.lost OR (q.queue_id <> ALL (g.queue_ids) AND queen._has_native_consumers(q.queue_id, g.name)) LIMIT 1
     ), (
         SELECT format('its consumer is no longer a member of group %s', to_json(g.name))
         FROM unnest(v_groups) g
         JOIN queen.kafka_staged_offsets o ON o.transaction_id = r_txn.id AND o.consumer_group = g.name
-        WHERE g.state <> 'Empty' AND o.member_id <> ''
+        WHERE g.state <> 'Empty' AND o.member_id <> '' -- an empty id means that no member was named
           AND NOT EXISTS (
             -- With group.protocol=consumer, a member that was removed returns under the same id.
             SELECT FROM queen.kafka_members m
@@ -80,7 +81,7 @@ CREATE OR REPLACE FUNCTION queen._kafka_commit_batches(r_txn queen.kafka_transac
 RETURNS SETOF queen.kafka_commit_row
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    c_part_bytes CONSTANT integer := 4194304;
+    c_part_bytes CONSTANT integer := 4194304; -- 4 MiB
     v_partition_ids uuid[] := ARRAY(SELECT p.partition_id FROM queen._kafka_staged_partitions(r_txn) p);
     v_stored bigint := 0;
 BEGIN
@@ -100,13 +101,13 @@ BEGIN
         v_stored := v_stored + c_part_bytes;
     END LOOP;
     RETURN QUERY
-    SELECT ''::text, ''::text, p.topic, p.partition, p.partition_id, p.messages,
-           (SELECT h.head_offset FROM queen.partition_head h WHERE h.id = p.partition_id)
+    SELECT ''::text AS error, ''::text AS reason, p.topic, p.partition, p.partition_id, p.messages,
+           (SELECT h.head_offset FROM queen.partition_head h WHERE h.id = p.partition_id) AS last_offset
     FROM queen._kafka_staged_partitions(r_txn) p;
 END $$;
 
 -- Returns the staged batches that end within the p_bytes after the position p_after, in the order in which they are
--- stored. The function is inlined.
+-- stored. A batch's position is the size of the transaction in bytes up to its end. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._kafka_staged_part(p_id uuid, p_partition_ids uuid[], p_after bigint, p_bytes integer)
 RETURNS SETOF queen.kafka_staged_batches
 LANGUAGE sql STABLE AS $$

@@ -34,12 +34,14 @@ DECLARE
         AND current_setting('synchronous_commit') NOT IN ('off', 'local');
     v_database_id text := queen._kafka_database_id();
     -- The settings of the former primary count, so they are stored. A lower timeline means a copy in another cluster.
-    v_failed_over boolean := NOT queen._kafka_failovers_are_lossless() AND (r_txn.failed_over
-        OR coalesce(v_database_id <> r_txn.database_id, false)
-        OR v_timeline < r_txn.timeline OR r_txn.timeline NOT IN (0, v_timeline) AND NOT r_txn.synchronous);
+    v_failed_over boolean := NOT queen._kafka_failovers_are_lossless() AND (
+        r_txn.failed_over -- noticed earlier
+        OR coalesce(v_database_id <> r_txn.database_id, false) -- a restore
+        OR v_timeline < r_txn.timeline
+        OR (r_txn.timeline NOT IN (0, v_timeline) AND NOT r_txn.synchronous)); -- an asynchronous standby was promoted
 BEGIN
     IF (v_timeline, v_synchronous, v_failed_over) <> (r_txn.timeline, r_txn.synchronous, r_txn.failed_over)
-        OR r_txn.id IS NOT NULL AND v_database_id IS DISTINCT FROM r_txn.database_id THEN
+        OR (r_txn.id IS NOT NULL AND v_database_id IS DISTINCT FROM r_txn.database_id) THEN
         UPDATE queen.kafka_transactions t
         SET timeline = v_timeline, synchronous = v_synchronous, failed_over = v_failed_over, database_id = v_database_id
         WHERE t.id = r_txn.id RETURNING * INTO r_txn;
@@ -63,6 +65,8 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_txn queen.kafka_transactions := queen._kafka_lock_transaction(p_tenant_id, p_name);
 BEGIN
+    -- Only an epoch above the stored one can have been lost. 32766 is the highest that a producer is given. A timeline above 1
+    -- means that a standby has been promoted at some time.
     IF (p_epoch BETWEEN coalesce(r_txn.epoch + 1, 0) AND 32766) IS NOT TRUE THEN
         RETURN r_txn;
     ELSIF r_txn.producer_id = p_producer_id AND (r_txn.failed_over OR r_txn.timeline > 1) THEN
@@ -70,7 +74,7 @@ BEGIN
         UPDATE queen.kafka_transactions t
         SET epoch = p_epoch, previous_producer_id = NULL, previous_epoch = NULL, failed_over = true
         WHERE t.id = r_txn.id RETURNING * INTO r_txn;
-    -- The row of a recent producer cannot have expired.
+    -- The row of a recent producer cannot have expired, because rows are kept for a week (168 hours).
     ELSIF r_txn.id IS NULL AND queen.get_timeline_v1() > 1 AND p_name <> '' AND NOT queen._is_bad_name(p_name)
         AND queen._kafka_producer_start(p_producer_id) > clock_timestamp() - interval '168 hours' THEN
         -- The producer's timeout was lost with the row. Flink's is the longest default of any client.

@@ -28,7 +28,7 @@ BEGIN
     RETURN QUERY
     SELECT r.item, r.error, '' FROM queen._kafka_requested_partitions(v_tenant, p_topics, p_partitions) r
     WHERE r.error IS NOT NULL ORDER BY r.item;
-    IF NOT FOUND THEN
+    IF NOT FOUND THEN -- all partitions exist
         r_txn := queen._kafka_lock_producer(v_tenant, p_transactional_id, p_producer_id, p_epoch);
         v_ids := ARRAY(
             SELECT r.partition_id FROM queen._kafka_requested_partitions(v_tenant, p_topics, p_partitions) r

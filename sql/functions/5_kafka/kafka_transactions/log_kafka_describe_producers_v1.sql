@@ -21,16 +21,16 @@ DECLARE
 BEGIN
     PERFORM queen._check_lengths('p_topics', queen._list_length(p_topics), queen._list_length(p_partitions));
     RETURN QUERY
-    SELECT k.item, coalesce(k.error, ''), '', coalesce(k.producer_id, -1), coalesce(k.epoch, -1),
-           coalesce((k.next_sequence - 1) & 2147483647, -1),
-           coalesce(floor(extract(epoch FROM k.used_at) * 1000)::bigint, -1),
+    SELECT k.item, coalesce(k.error, ''), '' AS reason, coalesce(k.producer_id, -1), coalesce(k.epoch, -1),
+           coalesce((k.next_sequence - 1) & 2147483647, -1) AS last_sequence, -- sequences have 31 bits and wrap around
+           coalesce(floor(extract(epoch FROM k.used_at) * 1000)::bigint, -1) AS used_ms,
            coalesce((
                SELECT h.head_offset + 1 FROM queen.partition_head h
                WHERE h.id = k.partition_id  AND EXISTS (
                    SELECT FROM queen.kafka_transactions t
                    JOIN queen.kafka_staged_batches b ON b.transaction_id = t.id AND b.partition_id = k.partition_id
                    WHERE t.producer_id = k.producer_id AND t.tenant_id = v_tenant AND t.state = 'open'
-                     AND NOT queen._kafka_has_timed_out(t))), -1)
+                     AND NOT queen._kafka_has_timed_out(t))), -1) AS transaction_offset -- -1 without an open transaction
     FROM (
         SELECT r.item, r.error, x.*
         FROM queen._kafka_requested_partitions(v_tenant, p_topics, p_partitions) r

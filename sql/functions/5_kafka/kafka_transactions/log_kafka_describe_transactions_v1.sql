@@ -15,12 +15,12 @@ DECLARE
 BEGIN
     PERFORM queen._check_lengths('p_transactional_ids', queen._list_length(p_transactional_ids));
     RETURN QUERY
-    SELECT CASE WHEN txn.id IS NULL THEN 'TRANSACTIONAL_ID_NOT_FOUND' ELSE '' END, '', coalesce(reported.state, ''),
+    SELECT CASE WHEN txn.id IS NULL THEN 'TRANSACTIONAL_ID_NOT_FOUND' ELSE '' END AS error, '' AS reason, coalesce(reported.state, ''),
            coalesce(txn.producer_id, 0),
            -- A timeout that has not been applied yet will raise the epoch.
-           coalesce(txn.epoch + (txn.state = 'open' AND reported.state <> 'Ongoing')::integer, 0),
-           coalesce((extract(epoch FROM txn.timeout) * 1000)::integer, 0),
-           CASE WHEN reported.state = 'Ongoing' THEN floor(extract(epoch FROM txn.changed_at) * 1000)::bigint ELSE -1 END,
+           coalesce(txn.epoch + (txn.state = 'open' AND reported.state <> 'Ongoing')::integer, 0) AS epoch,
+           coalesce((extract(epoch FROM txn.timeout) * 1000)::integer, 0) AS timeout_ms,
+           CASE WHEN reported.state = 'Ongoing' THEN floor(extract(epoch FROM txn.changed_at) * 1000)::bigint ELSE -1 END AS started_ms,
            coalesce(added.topics, '{}') COLLATE "default", coalesce(added.partitions, '{}')
     FROM unnest(p_transactional_ids) WITH ORDINALITY asked (name, ord)
     LEFT JOIN queen.kafka_transactions txn ON txn.tenant_id = v_tenant AND txn.name = asked.name COLLATE "C"

@@ -37,17 +37,18 @@ BEGIN
     -- The failover comes first, so that a sink which keeps restarting does not get another error after the timeout.
     r_refusal := coalesce(CASE WHEN p_commit THEN queen._kafka_check_failover(r_txn, p_producer_id) END,
         queen._kafka_check_producer(r_txn, p_producer_id, p_epoch));
-    IF r_refusal.error IS NOT NULL OR p_commit AND r_txn.state = 'committed' THEN
-        NULL;
+    IF r_refusal.error IS NOT NULL OR (p_commit AND r_txn.state = 'committed') THEN
+        NULL; -- refused, or the repetition of a commit
     ELSIF NOT p_commit AND (r_txn.state IN ('open', 'aborted') OR r_txn.failed_over) THEN
         r_txn := queen._kafka_close_transaction(r_txn.id, 'aborted');
         UPDATE queen.kafka_transactions t SET failed_over = false WHERE t.id = r_txn.id AND t.failed_over;
-    ELSIF r_txn.state = 'aborted' AND r_txn.failure IS NOT NULL THEN
+    ELSIF r_txn.state = 'aborted' AND r_txn.failure IS NOT NULL THEN -- the repetition of a commit that failed
         r_refusal := queen._kafka_outcome(coalesce(r_txn.failure_error, 'UNKNOWN_PRODUCER_ID'),
             'the transaction was aborted: ' || r_txn.failure);
     ELSIF r_txn.state <> 'open' OR p_commit IS NULL THEN
         r_refusal := queen._kafka_outcome('INVALID_TXN_STATE', 'no transaction is open');
     ELSE
+        -- Commit, unless a batch was refused earlier, the offsets are no longer valid, or the encryption of a topic has changed.
         r_refusal.reason := coalesce(r_txn.failure, queen._kafka_prepare_commit(r_txn));
         r_refusal := CASE WHEN r_refusal.reason IS NULL THEN queen._kafka_check_encryption(r_txn)
             ELSE queen._kafka_outcome('UNKNOWN_PRODUCER_ID', r_refusal.reason) END;
@@ -66,6 +67,7 @@ BEGIN
         END IF;
     END IF;
     IF r_refusal.error IS NOT NULL THEN
+        -- The other fields, which describe a partition, are empty.
         RETURN NEXT ROW(r_refusal.error, r_refusal.reason, ''::text, 0, NULL::uuid, 0, 0::bigint);
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);

@@ -3,6 +3,8 @@
  * open transaction and raises the epoch, which fences the earlier producer. A producer that is recovering from an error
  * passes its id and epoch, and is refused if it has been fenced itself.
  *
+ * -1 stands for no producer id or epoch. The fields of the result are error, reason, producer_id and epoch.
+ *
  * Locks:     the transactional id's row.
  * Isolation: READ COMMITTED only.
  * Raises:    55P03 if a lock is unavailable for 5 s; QN403 if the session may not act for the given tenant.
@@ -24,7 +26,7 @@ DECLARE
     r_txn queen.kafka_transactions;
     r_out queen.kafka_producer_row := ROW('', '', -1, -1);
 BEGIN
-    IF p_transactional_id = '' OR p_transactional_id IS NOT NULL AND queen._is_bad_name(p_transactional_id) THEN
+    IF p_transactional_id = '' OR (p_transactional_id IS NOT NULL AND queen._is_bad_name(p_transactional_id)) THEN
         r_out.error := 'INVALID_REQUEST';
         r_out.reason := 'transactional.id must have 1 to 255 characters, and no control characters';
     ELSIF ((p_producer_id = -1) = (p_epoch = -1)) IS NOT TRUE THEN
@@ -37,6 +39,7 @@ BEGIN
         r_out.reason := format('transaction.timeout.ms must be from 1 to %s, which is the server''s '
             'REGENT_KAFKA_TRANSACTION_MAX_TIMEOUT_MS', p_max_timeout_ms);
     ELSE
+        -- Lock the row, or create it with the epoch -1, which is raised to 0 below.
         LOOP
             r_txn := queen._kafka_lock_producer(v_tenant, p_transactional_id, p_producer_id, p_epoch);
             EXIT WHEN r_txn.id IS NOT NULL;
@@ -52,6 +55,7 @@ BEGIN
             WHERE t.id = r_txn.id AND t.failed_over AND t.state <> 'open';
         ELSIF p_epoch = -1 OR r_txn.epoch = -1 OR (p_producer_id, p_epoch) IN (
             (r_txn.producer_id, r_txn.epoch), (r_txn.previous_producer_id, r_txn.previous_epoch)) THEN
+            -- The producer or the row is new, or the producer has the current or the previous epoch. Give it the next.
             r_txn := queen._kafka_close_transaction(r_txn.id, 'empty');
             r_out := ROW('', '', r_txn.producer_id, r_txn.epoch + 1);
             IF r_out.epoch > c_last_epoch THEN

@@ -27,7 +27,7 @@ BEGIN
       AND (coalesce(cardinality(p_states), 0) = 0 OR s.state IN (SELECT unnest(p_states)))
       AND (coalesce(cardinality(p_producer_ids), 0) = 0 OR t.producer_id IN (SELECT unnest(p_producer_ids)))
       AND ((p_older_than_ms >= 0) IS NOT TRUE
-          OR s.state = 'Ongoing' AND extract(epoch FROM clock_timestamp() - t.changed_at) * 1000 > p_older_than_ms)
+          OR (s.state = 'Ongoing' AND extract(epoch FROM clock_timestamp() - t.changed_at) * 1000 > p_older_than_ms))
     ORDER BY t.name
     LIMIT greatest(p_max_rows, 0);
 END $$;

@@ -17,7 +17,7 @@ LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 AS $$
 DECLARE
-    c_bytes_per_timeout CONSTANT integer := 16777216;
+    c_bytes_per_timeout CONSTANT integer := 16777216; -- each 16 MiB adds one timeout
     v_timeout text := queen._limit_lock_wait();
     r_txn queen.kafka_transactions := queen._kafka_lock_transaction(queen._tenant(p_tenant_id), p_transactional_id);
     v_factor integer := 1 + coalesce(r_txn.bytes, 0) / c_bytes_per_timeout;

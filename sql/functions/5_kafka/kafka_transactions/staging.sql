@@ -1,6 +1,9 @@
 /*
  * Keeps a batch until its transaction ends. r_out is the batch's result if it is accepted.
  *
+ * The batch's position is the size of the transaction in bytes up to its end. Each record counts with 64 bytes more than its
+ * contents. A refusal has the fields status, partition_id, base_offset, log_start, error, message and append_time.
+ *
  * Locks:     the transactional id's row, which replaces the partition's lock that _check_sequence requires; then the
  *            producer's row.
  */
@@ -25,7 +28,7 @@ DECLARE
 BEGIN
     IF r_refusal.error IS NULL THEN
         r_out := queen._check_sequence(r_out, p_producer_id, p_epoch, p_sequence, r_batch.messages);
-        IF r_out.status <> 'staged' THEN
+        IF r_out.status <> 'staged' THEN -- a duplicate, or out of sequence
             RETURN r_out;
         END IF;
         r_batch.transaction_id := r_txn.id;

@@ -94,9 +94,10 @@ DECLARE
     v_old timestamptz := clock_timestamp() - interval '168 hours';
     v_ids uuid[] := ARRAY(
         SELECT t.id FROM queen.kafka_transactions t
-        WHERE queen._kafka_has_timed_out(t) OR t.changed_at < v_old AND t.state <> 'open'
+        WHERE queen._kafka_has_timed_out(t) OR (t.changed_at < v_old AND t.state <> 'open')
         LIMIT p_max_rows FOR UPDATE SKIP LOCKED);
 BEGIN
+    -- This aborts those that have timed out, which renews their changed_at, so the DELETE leaves them.
     PERFORM queen._kafka_lock_transaction(t.tenant_id, t.name) FROM queen.kafka_transactions t WHERE t.id = ANY (v_ids);
     DELETE FROM queen.kafka_transactions t WHERE t.id = ANY (v_ids) AND t.changed_at < v_old;
     RETURN cardinality(v_ids);

@@ -1,5 +1,10 @@
--- What was stored with the jobs of a page. The view matches its columns by position, so each query also has an empty row
--- for each offset: a job whose message is missing then has NULL, and cannot shift the values of those after it.
+-- These functions read what was stored with the jobs of a page of the view jobs. A page is an array of runs (_job_run). A run is
+-- a set of offsets in one partition whose jobs have the same state, or a single timer, which has no offsets and whose name is its
+-- key. A job's message is in a segment, a dead letter or a timer, so the queries have a branch for each place. max() then picks
+-- the one value that is not NULL. "at" is an offset.
+--
+-- Each column of a page is an array. The view matches their elements by position, so each query also has an empty row for each
+-- offset: a job whose message is missing then has NULL, and cannot shift the values of those after it.
 
 -- Returns the timer of a run, or no row. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._run_timer(p_tenant_id uuid, p_state text, p_queue text, p_timer_key text) RETURNS SETOF queen.log_timers
@@ -34,6 +39,7 @@ LANGUAGE sql STABLE AS $$
     CROSS JOIN LATERAL (
         SELECT o.at, NULL AS headers FROM queen._each_offset(u.offsets) o
         UNION ALL
+        -- A compacted segment lists its offsets. In any other, they are consecutive.
         SELECT coalesce(s.offsets[h.place], s.base_offset + h.place - 1), h.headers
         FROM queen._segments_between(u.partition_id, lower(u.offsets), upper(u.offsets) - 1) s,
             unnest(s.headers) WITH ORDINALITY h (headers, place)
@@ -54,7 +60,7 @@ $$;
 CREATE OR REPLACE FUNCTION queen._queryable(p_text text) RETURNS jsonb
 LANGUAGE plpgsql STABLE STRICT AS $$
 DECLARE
-    c_max_bytes CONSTANT integer := 16777216;
+    c_max_bytes CONSTANT integer := 16777216; -- 16 MiB
     v_value jsonb;
 BEGIN
     v_value := CASE WHEN octet_length(p_text) <= c_max_bytes THEN p_text::jsonb END;
@@ -91,11 +97,11 @@ BEGIN
             FROM (
                 SELECT o.at, NULL AS letter_id, NULL AS id, NULL::timestamptz AS created_at FROM queen._each_offset(run.offsets) o
                 UNION ALL
-                SELECT d."offset", d.transaction_id, NULL, NULL FROM queen.log_dlq d
+                SELECT d."offset", d.transaction_id AS letter_id, NULL AS id, NULL AS created_at FROM queen.log_dlq d
                 WHERE run.state = 'dead_letter' AND d.partition_id = run.partition_id AND d."offset" >= lower(run.offsets)
                   AND d."offset" < upper(run.offsets) AND d."offset" <@ run.offsets AND d.consumer_group = run.consumer_group
                 UNION ALL
-                SELECT i.at, NULL, i.id, i.created_at FROM queen._stored_ids(run.partition_id, run.offsets) i
+                SELECT i.at, NULL AS letter_id, i.id, i.created_at FROM queen._stored_ids(run.partition_id, run.offsets) i
             ) x
             GROUP BY x.at) message ON true
         ORDER BY run.ordinality, message.at
@@ -107,6 +113,8 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._stored_ids(p_partition_id uuid, p_offsets int8multirange)
 RETURNS TABLE (at bigint, id text, created_at timestamptz)
 LANGUAGE sql STABLE AS $$
+    -- kept is a frame's offset in a compacted segment, and counted that in any other. The three set-returning functions below
+    -- advance together, and are NULL where the segment has no such array. A message without a stored id has a derived one.
     SELECT coalesce(m.kept, m.counted), coalesce(m.id, queen._frame_id(m.id_base, coalesce(m.kept, m.counted) - m.base_offset)::text),
         m.created_at
     FROM (SELECT greatest(x.log_start, lower(p_offsets)) FROM queen.log_partitions x WHERE x.id = p_partition_id OFFSET 0) p (first)
@@ -130,7 +138,7 @@ BEGIN
         array_agg(a.headers::json ->> 'regent-parent') FILTER (WHERE p_part = 'parents'),
         array_agg(queen._arrival_reference(r_run.queue, a)) FILTER (WHERE p_part = 'messages'),
         array_agg(queen._job_key(a.key)), array_agg(queen._job_priority('Default', a.headers)), array_agg(a.id::text), array_agg(a.enqueued_at),
-        array_agg(0), array_agg(CASE WHEN r_run.state = 'canceled' THEN a.canceled_at END)
+        array_agg(0) AS attempts, array_agg(CASE WHEN r_run.state = 'canceled' THEN a.canceled_at END)
     INTO r_columns.names, r_columns.payloads, r_columns.parents, r_columns.refs, r_columns.keys, r_columns.priorities,
         r_columns.ids, r_columns.enqueued_at, r_columns.attempts, r_columns.finished_at
     FROM queen._arrivals_at(p_queue_id, r_run.offsets) a;

@@ -12,6 +12,7 @@ DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id => NULL);
     v_queue_id uuid := (SELECT q.id FROM queen._named_queue(v_tenant, p_queue) q);
 BEGIN
+    -- It is shared if its history, its newest messages, a timer or its newest dead letter names a task other than the queue.
     RETURN NOT queen._is_hook(p_queue) AND (
         (SELECT true FROM queen.task_history h WHERE h.queue_id = v_queue_id AND h.function_name <> p_queue LIMIT 1)
         OR queen._has_functions(v_queue_id)

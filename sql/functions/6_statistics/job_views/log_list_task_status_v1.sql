@@ -12,15 +12,15 @@ DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id => NULL);
 BEGIN
     RETURN QUERY
-    SELECT task.queue, CASE WHEN refresh.is_counted OR task.paused THEN (task.health).state END,
-        (SELECT count(*) FROM queen.log_timers x WHERE x.tenant_id = v_tenant AND x.queue = task.queue),
+    SELECT task.queue, CASE WHEN refresh.is_counted OR task.paused THEN (task.health).state END AS health,
+        (SELECT count(*) FROM queen.log_timers x WHERE x.tenant_id = v_tenant AND x.queue = task.queue) AS scheduled,
         (task.counts).pending, (task.counts).running, (task.counts).retrying, (task.counts).postponed,
         CASE WHEN refresh.is_counted THEN task.dead_letters END, (task.counts).canceled, (task.counts).completed,
         task.workers, (task.health).reason, CASE WHEN refresh.is_counted THEN (task.health).delay_seconds::bigint END,
         limits.max_concurrency, limits.rate_messages, limits.rate_seconds, key_limits.concurrency,
         key_limits.rate_messages, key_limits.rate_seconds,
         (SELECT min(s.next_at) FROM queen.schedules s
-            WHERE s.tenant_id = v_tenant AND s.queue = task.queue AND s.fire_at IS NOT NULL),
+            WHERE s.tenant_id = v_tenant AND s.queue = task.queue AND s.fire_at IS NOT NULL) AS next_periodic_at,
         (task.counts).approximate IS TRUE, CASE WHEN refresh.is_counted THEN task.counted_at END
     FROM queen._judged_tasks(v_tenant) task
     CROSS JOIN LATERAL (SELECT (task.counts).queue_id IS NOT NULL) refresh (is_counted)

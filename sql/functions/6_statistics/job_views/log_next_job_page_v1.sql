@@ -2,6 +2,9 @@
  * Returns the next page of a task's jobs in one row of log_slice_task_v1. A page can be empty although another follows.
  * A page of arrivals has no other jobs.
  *
+ * p_after is the cursor that the previous page returned, or NULL for the first page. p_as_of is the time at which leases and
+ * back-offs are judged. _select_jobs returns runs of jobs; a row without a state is only the position at which to continue.
+ *
  * Isolation: any; all reads use one snapshot.
  * Bounds:    250 jobs, whose outputs have at most 16 MiB; about 10 MB of payloads, or one larger segment.
  * Raises:    QN400 for an invalid state or cursor; QN404 for an unknown queue; QN403 if the role has lost its tenant
@@ -20,6 +23,7 @@ DECLARE
     v_runs queen._job_run[];
 BEGIN
     IF p_after IS NULL AND p_first_partition IS NOT NULL THEN
+        -- Begin at the slice's first partition. The search has the phase 2 for unfinished jobs, and 3 for finished ones.
         r_from := queen._job_position(CASE WHEN p_state IN ('dead_letter', 'canceled', 'completed') THEN 3 ELSE 2 END, p_queue,
             (SELECT (queen._job_groups(r_filter, q))[1] FROM queen.queues q
              WHERE q.id = (SELECT n.id FROM queen._named_queue(r_filter.tenant_id, p_queue) n)));
@@ -32,6 +36,7 @@ BEGIN
     r_filter.max_jobs := 250;
     r_filter.budget := 10000;
     v_runs := ARRAY(SELECT s FROM queen._select_jobs(r_filter, r_from) s);
+    -- End the page after the arrivals, by turning the next run into the position at which to continue.
     IF v_runs[1].name = queen._arrivals_name() AND v_runs[2].partition_id IS NOT NULL THEN
         v_runs[2].state := NULL;
         v_runs[2].jobs := NULL;

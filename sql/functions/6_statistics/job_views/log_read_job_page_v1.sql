@@ -26,6 +26,7 @@ BEGIN
     ELSIF p_runs[1].name = queen._arrivals_name() THEN
         RETURN queen._arrival_columns(p_part, v_queue_id, p_runs[1]);
     END IF;
+    -- All runs of a page have the same state.
     CASE p_part
     WHEN 'names' THEN
         r_columns.names := ARRAY(SELECT queen._django_task(p.payload) FROM queen._page_payloads(v_tenant, p_runs) p);

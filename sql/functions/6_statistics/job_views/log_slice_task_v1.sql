@@ -14,13 +14,16 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_queue_id uuid := (SELECT q.id FROM queen._named_queue(queen._tenant(p_tenant_id => NULL), p_queue) q);
     v_size integer := 8 * least(greatest(p_previous, 1), 1000000);
+    -- The last partition of this slice, and the first of the next. Either is NULL if the task has too few.
     v_names text[] := ARRAY(
         SELECT p.name FROM queen.log_partitions p WHERE p.queue_id = v_queue_id AND p.name >= coalesce(p_first_partition COLLATE "C", '')
         ORDER BY p.name OFFSET v_size - 1 LIMIT 2);
 BEGIN
     -- The running jobs come last, because their search can read the cursors of all slices.
     RETURN QUERY
-    SELECT s.state, p_first_partition, v_names[1], CASE WHEN s.state = 'running' THEN v_names[2] END, v_size
+    SELECT s.state, p_first_partition, v_names[1] AS last_partition,
+        CASE WHEN s.state = 'running' THEN v_names[2] END AS next_partition, -- only the last row leads to the next slice
+        v_size
     FROM unnest('{scheduled,pending,postponed,retrying,dead_letter,canceled,completed,running}'::text[]) s (state)
     WHERE s.state <> 'scheduled' OR p_first_partition IS NULL;
 END $$;

@@ -2,6 +2,10 @@
  * Returns a consumer group's lag, consumed count and lease state for each partition where it has a cursor, and for
  * all partitions of the Kafka topics to which it is subscribed.
  *
+ * The result has a member for each queue in any of three sets: d has the group's partitions, n the topics that its Kafka members
+ * have claimed, and w the queues whose list is abridged, and so may be empty. In s, done is the offset before the group's first
+ * unfinished message.
+ *
  * Isolation: any; one statement.
  * Bounds:    the partitions that the group reads or that are unfinished, with their cursors and open messages; of a
  *            wide queue, only as many as _lag_limit allows.
@@ -50,6 +54,7 @@ BEGIN
                     SELECT q.numbered_partitions > 0 FROM queen.queues q WHERE q.id = s.queue_id)) AS partitions
             FROM queen._partition_lags(v_tenant, p_group, p_max_partitions) s
             LEFT JOIN LATERAL (
+                -- The lease and the last failure. In an unordered queue, _reported_cursor presents one open message as a cursor.
                 SELECT greatest((r.c).attempt_offset, s.done + 1) AS next_offset, (r.c).worker_id, (r.c).worker_name,
                     (r.c).lease_expires_at,
                     CASE WHEN (r.c).attempt_offset > s.done THEN (r.c).attempt_count ELSE 1 END AS deliveries,
@@ -60,6 +65,8 @@ BEGIN
                     FROM queen.log_consumers x
                     WHERE (s.lag > 0 OR s.worker_id IS NOT NULL) AND x.partition_id = s.partition_id
                       AND x.consumer_group = p_group
+                      -- Only a cursor with a retry, an error, a lease (worker_id) or open messages (next_due) has anything to
+                      -- report.
                       AND (x.attempt_count > 1 OR x.last_error IS NOT NULL OR x.worker_id IS NOT NULL
                           OR x.next_due IS NOT NULL)
                     OFFSET 0 -- one key lookup per lagging partition

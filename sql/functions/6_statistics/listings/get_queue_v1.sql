@@ -15,12 +15,14 @@ LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     r_queue queen.queues := queen._find_queue(p_queue, queen._tenant(p_tenant_id));
+    -- The stored counts if the queue has too many partitions to list, and otherwise NULL.
     r_stored queen.stats := (
         SELECT s FROM queen.stats s
         WHERE s.queue_id = r_queue.id AND CASE WHEN p_max_partitions IS NULL THEN s.child_count > queen._max_listed_partitions()
             ELSE queen._is_wide(r_queue.id, p_max_partitions) END);
 BEGIN
     RETURN (
+        -- One row, from either branch. HAVING removes the row that the aggregates would return for no input.
         WITH whole AS (
             SELECT
                 count(*) AS partition_count,
@@ -47,7 +49,8 @@ BEGIN
             UNION ALL
             SELECT r_stored.child_count, r_stored.total_messages, r_stored.pending_messages, r_stored.processing_messages,
                 r_stored.completed_messages, r_stored.dead_letter_messages, coalesce(r_stored.segment_count, 0),
-                coalesce(r_stored.retained_bytes, 0), coalesce(r_stored.size_bytes, 0), r_stored.oldest_pending_at, '[]'
+                coalesce(r_stored.retained_bytes, 0), coalesce(r_stored.size_bytes, 0), r_stored.oldest_pending_at,
+                '[]' AS partitions
             WHERE r_stored.queue_id IS NOT NULL
         )
         SELECT queen._with_flag(queen._with_task(json_build_object(

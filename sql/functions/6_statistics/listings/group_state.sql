@@ -16,6 +16,7 @@ LANGUAGE sql STABLE AS $$
                 THEN queen._is_healthy_task(r_group.queue_id, r_group.consumer_group) END AS is_healthy_task
         OFFSET 0
     ) r
+    -- The columns are precedence, rank, state, needs_attention and applies. A group lags after five minutes.
     CROSS JOIN LATERAL (VALUES
         (1, 3, 'paused', false, r.restriction = 'paused'),
         (2, 1, 'stuck', true, r_group.stuck_partitions > 0),

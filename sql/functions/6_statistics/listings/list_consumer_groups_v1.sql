@@ -46,7 +46,7 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
     JOIN queen.queues queue ON queue.id = stats.queue_id
     LEFT JOIN queen.consumer_groups_metadata subscription
         ON subscription.queue_id = stats.queue_id AND subscription.consumer_group = stats.consumer_group
-        AND subscription.partition_name = '' AND subscription.namespace = '' AND subscription.task = ''
+        AND subscription.partition_name = '' AND subscription.namespace = '' AND subscription.task = '' -- to the whole queue
 $$;
 COMMENT ON FUNCTION queen.list_consumer_groups_v1(uuid) IS
 'Returns the consumer groups as JSON, one entry per group and queue. Each entry has the state (groupState), the '

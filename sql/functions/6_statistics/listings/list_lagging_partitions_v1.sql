@@ -36,7 +36,9 @@ BEGIN
             'time_lag_seconds', s.age,
             'lag_hours', round(s.age / 3600.0, 2),
             'oldest_unconsumed_at', queen._utc_ms(s.oldest_at),
-            'last_consumed_at', NULL), 'partial', s.queue_id = ANY (ARRAY(
+            'last_consumed_at', NULL),
+            -- A queue is partial if its rows have reached its limit. The CASE looks the limit up only for queues with many rows.
+            'partial', s.queue_id = ANY (ARRAY(
                 SELECT l.queue_id FROM lags l GROUP BY l.queue_id
                 HAVING CASE WHEN count(*) >= least(p_max_partitions, queen._sample_size())
                     THEN count(*) >= queen._lag_limit(l.queue_id, p_group, p_max_partitions, p_pending_only => true) END)))

@@ -1,6 +1,17 @@
 /*
  * Builds the response of GET /api/v1/resources/queues/{queue}/partitions.
  *
+ * A large queue has ranges of partition ids with stored counts, so the finished ones can be skipped; see ../stats/README.md. The
+ * parts of the statement are:
+ *
+ *   named     the partitions that match p_partition and p_prefix
+ *   sample    a limited number of partitions, outside the finished ranges if v_skips_finished
+ *   matching  the partitions to rank, from the source that v_source names
+ *   cursors   each of them with the lowest cursor that counts, and the number of subscribed groups that have one (started)
+ *   lagging   those with pending messages; done is the offset before the first
+ *   ranked    the rank of each for p_sort, the lowest first: by pending messages, by oldest lease or by oldest message
+ *   page      p_limit partitions after the position p_after, and one more that shows whether a page follows
+ *
  * Bounds:    one page when sorted by name; otherwise the matching partitions, their cursors and open messages, but no
  *            current ranges unless the group has no subscription. With p_max_partitions, as _sample_partitions. Sorted
  *            by leased, as _leased_cursors.
@@ -26,6 +37,7 @@ DECLARE
     v_queue_id uuid := (queen._find_queue(p_queue, queen._tenant(p_tenant_id))).id;
     r_after record := queen._parse_page(p_sort, '{name,pending,lag,age,leased}', p_limit, p_after);
     v_subscribed text[] := queen._subscribed_groups(v_queue_id, p_consumer_group);
+    -- A group without a subscription has messages pending even in finished ranges, but no leases.
     v_skips_finished boolean := p_partition IS NULL AND queen._has_ranges(v_queue_id)
         AND (p_consumer_group IS NULL OR p_sort = 'leased' OR v_subscribed <> '{}');
     -- Ranking so many by their pending messages can exceed the statement timeout.
@@ -87,6 +99,7 @@ BEGIN
             SELECT c.*, u.done, u.pending AS lag
             FROM (
                 SELECT x.*,
+                    -- If a subscribed group has no cursor here, the position at which it would begin must be looked up.
                     CASE WHEN x.started = cardinality(v_subscribed) THEN x.committed ELSE (
                         SELECT min(g.committed) FROM queen._counted_positions(x.id, v_queue_id, p_consumer_group) g)
                         END AS slowest,
@@ -104,6 +117,7 @@ BEGIN
             SELECT h.id, h.name, queen._time_rank(k.lease_acquired_at)
             FROM matching h
             CROSS JOIN LATERAL (
+                -- The lease of the cursor, or else the oldest among its open messages.
                 SELECT CASE WHEN x.lease_expires_at > statement_timestamp() THEN x.lease_acquired_at
                     ELSE (queen._open_cursor(h.id, x.consumer_group, x.next_due, (queen._count_open(h.id,
                         x.consumer_group, x.next_due, statement_timestamp())).lease_offset)).lease_acquired_at

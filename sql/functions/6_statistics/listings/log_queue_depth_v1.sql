@@ -1,6 +1,9 @@
 /*
  * Returns the backlog of a queue, in total and per partition.
  *
+ * pending counts the unfinished messages. It includes those under a lease (processing) and those that wait for another attempt
+ * (retrying), of which backing_off are not due yet. ready is pending without processing and backing_off.
+ *
  * Isolation: any; all reads use one snapshot.
  * Bounds:    partitions x groups rows and one segment lookup per unsettled partition; reads no payload.
  *            Beyond p_max_partitions, only the unfinished ranges. A queue that is too large to count has its stored
@@ -20,17 +23,18 @@ DECLARE
     v_group text := nullif(p_group, '');
     r_queue queen.queues := queen._find_queue(p_queue, queen._tenant(p_tenant_id));
     v_conflation boolean := queen._conflates(r_queue.id, v_group);
-    v_pending_only boolean := NOT p_list_partitions OR queen._is_wide(r_queue.id, p_max_partitions);
+    v_pending_only boolean := NOT p_list_partitions OR queen._is_wide(r_queue.id, p_max_partitions); -- list no finished partitions
     -- A group without a subscription has messages pending even in finished partitions.
     v_is_subscribed boolean := v_group IS NULL OR queen._subscribed_groups(r_queue.id, v_group) <> '{}';
     v_approximate boolean := EXISTS (SELECT FROM queen._too_large_to_count(ARRAY[r_queue.id]))
-        OR NOT v_is_subscribed AND EXISTS (
-            SELECT FROM queen.stats s WHERE s.queue_id = r_queue.id AND s.child_count > queen._max_counted_partitions());
+        OR (NOT v_is_subscribed AND EXISTS (
+            SELECT FROM queen.stats s WHERE s.queue_id = r_queue.id AND s.child_count > queen._max_counted_partitions()));
     r_depth record;
     r_stored record;
     r_estimate record;
     v_sampled_ready bigint;
 BEGIN
+    -- 1. Count the partitions, or with v_approximate a sample of at most 1,000.
     SELECT
         coalesce(sum(part.pending), 0) AS pending,
         coalesce(sum(part.processing), 0) AS processing,
@@ -53,6 +57,8 @@ BEGIN
         LEFT JOIN LATERAL (
             SELECT * FROM queen._count_retrying(backlog.partition_id, backlog.queue_id, v_group, backlog.next_offset,
                 backlog.head_offset)
+            -- Most partitions have no retries. Count them only if a cursor may have open messages, is in a back-off, or has tried a
+            -- message that it has not finished.
             WHERE backlog.pending > backlog.processing AND EXISTS (
                 SELECT FROM queen.log_consumers k
                 WHERE k.partition_id = backlog.partition_id AND (k.next_due IS NOT NULL OR k.retry_at > statement_timestamp()
@@ -62,6 +68,8 @@ BEGIN
         ) retries ON true
         WHERE backlog.pending > 0 OR NOT (v_pending_only OR v_approximate)
     ) part;
+    -- 2. Raise the sample's totals to the stored ones. Retries are not stored, so they are estimated from some ranges of
+    -- partitions, or else scaled up from the sample.
     IF v_approximate THEN
         r_stored := queen._stored_depth(r_queue.id, v_group);
         IF queen._has_ranges(r_queue.id) THEN
@@ -82,6 +90,7 @@ BEGIN
         r_depth.partitions_pending := greatest(r_depth.partitions_pending, r_stored.partitions_pending);
         r_depth.partitions_ready := least(r_depth.partitions_pending, r_depth.pending - r_depth.processing - r_depth.backing_off);
     END IF;
+    -- 3. Add the arrivals, which are in no partition yet.
     r_depth.pending := r_depth.pending + (SELECT a.messages FROM queen._count_arrivals(r_queue.id) a);
     RETURN json_build_object(
         'queue', r_queue.name,
@@ -92,6 +101,7 @@ BEGIN
         'partitionsPending', r_depth.partitions_pending,
         'partitionsReady', r_depth.partitions_ready,
         'conflation', v_conflation,
+        -- A conflating group receives only the last message of each partition.
         'effectivePending', CASE WHEN v_conflation THEN r_depth.partitions_pending ELSE r_depth.pending END,
         'effectiveReady', CASE WHEN v_conflation THEN r_depth.partitions_ready
             ELSE r_depth.pending - r_depth.processing - r_depth.backing_off END,

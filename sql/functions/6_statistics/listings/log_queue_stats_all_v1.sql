@@ -20,6 +20,7 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
     large AS MATERIALIZED (
         SELECT t.id FROM queen._too_large_to_count(ARRAY(SELECT l.id FROM live l)) t (id)
     ),
+    -- The partitions and messages of each queue: counted now, or else as stored.
     kept AS (
         SELECT l.id AS queue_id, t.partitions, t.total
         FROM (SELECT x.id FROM live x EXCEPT SELECT x.id FROM large x) l
@@ -33,7 +34,7 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
     SELECT
         l.id, l.name, l.namespace, l.task, l.created_at,
         coalesce(k.partitions, 0), coalesce(s.retained_bytes, 0), coalesce(s.segment_count, 0),
-        coalesce(k.total, 0), coalesce(k.total, 0),
+        coalesce(k.total, 0) AS messages, coalesce(k.total, 0) AS total,
         -- Retention may have deleted messages since they were counted.
         least(coalesce(s.pending_messages, 0), coalesce(k.total, 0)),
         least(coalesce(s.processing_messages, 0), coalesce(k.total, 0))

@@ -3,6 +3,9 @@
  * include the finished ones of p_group, except with p_pending_only. A queue for which _lag_limit is set has at most
  * that many rows, all with pending messages, from its ranges in the order of _ranked_ranges.
  *
+ * done is the offset before the group's first unfinished message, and oldest_at the time of that message. open counts its open
+ * messages. A limited list is called abridged.
+ *
  * Isolation: any; one statement.
  * Bounds:    those partitions x groups; one segment lookup per unsettled partition and two per lagging
  *            cursor; the open messages.
@@ -35,11 +38,12 @@ LANGUAGE sql STABLE AS $$
         OFFSET 0
     ) w
     CROSS JOIN LATERAL (
+        -- These are the columns of the result from consumer_group on.
         SELECT g.consumer_group, h.id, h.name, g.has_cursor,
-            coalesce(g.worker_id, (queen._open_cursor(h.id, g.consumer_group, g.next_due, (g.open).lease_offset)).worker_id),
-            g.total_consumed - coalesce((g.open).unfinished, 0), d.pending,
+            coalesce(g.worker_id, (queen._open_cursor(h.id, g.consumer_group, g.next_due, (g.open).lease_offset)).worker_id), -- a lease id
+            g.total_consumed - coalesce((g.open).unfinished, 0) AS total_consumed, d.pending AS lag,
             CASE WHEN h.head_offset > d.done
-                THEN (SELECT o.at FROM queen._oldest_pending_at(h.id, h.log_start, d.done + 1) o) END,
+                THEN (SELECT o.at FROM queen._oldest_pending_at(h.id, h.log_start, d.done + 1) o) END AS oldest_at,
             d.done, g.open
         FROM (
             SELECT * FROM queen._unfinished_partitions(q.id, CASE WHEN NOT (p_pending_only OR w.is_abridged) THEN p_group END)

@@ -46,16 +46,19 @@ LANGUAGE sql STABLE AS $$
                 AND queen._is_unordered(head.id, coalesce(p_group, slowest.consumer_group, ''))
             FROM queen.queues q WHERE q.id = head.queue_id))
     FROM queen.partition_head head
+    -- The group to describe, which has finished all messages up to finished_to. open_groups may have open messages.
     LEFT JOIN LATERAL (
         SELECT x.*, min(x.committed) OVER () AS lowest_cursor, count(x.next_due) OVER () AS open_groups
         FROM queen._counted_positions(head.id, head.queue_id, p_group) x
         ORDER BY x.finished_to, x.consumer_group COLLATE "C" LIMIT 1
     ) slowest ON true
+    -- Its cursor, if it has one, and the counts of its open messages.
     LEFT JOIN LATERAL (
         SELECT k AS cursor, queen._count_open(head.id, k.consumer_group, k.next_due, statement_timestamp()) AS open
         FROM queen.log_consumers k WHERE k.partition_id = head.id AND k.consumer_group = slowest.consumer_group
         OFFSET 0 -- one key lookup
     ) progress ON true
+    -- The lease and error to show: those of one open message in the form of a cursor, or else the cursor's own.
     CROSS JOIN LATERAL (
         SELECT coalesce(queen._reported_cursor(progress.cursor, progress.open, statement_timestamp()), progress.cursor) OFFSET 0
     ) reported (cursor)
@@ -65,10 +68,12 @@ LANGUAGE sql STABLE AS $$
                 AS stuck_reason
     ) lease
     CROSS JOIN LATERAL queen._next_offset(head.id, head.log_start, head.head_offset, slowest.finished_to) next_message (at)
+    -- The message whose deliveries are reported: a stuck open one, or else the next.
     CROSS JOIN LATERAL (SELECT coalesce((progress.open).stuck_offset, next_message.at)) blocking (at)
     CROSS JOIN LATERAL (
         SELECT u.pending, (SELECT x.at FROM queen._oldest_pending_at(head.id, head.log_start, next_message.at) x) AS since
         FROM (
+            -- Without p_group, the open messages of all groups are pending.
             SELECT CASE WHEN slowest.open_groups = 0 OR p_group IS NOT NULL THEN progress.open
                 ELSE queen._count_open_backlog(head.id, p_group => NULL, p_at => statement_timestamp()) END
             OFFSET 0

@@ -19,7 +19,8 @@ CREATE OR REPLACE FUNCTION queen._flush_queues(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_ids uuid[];
-    v_minute integer := date_part('epoch', p_bucket_time - queen._bucket(p_bucket_time, 60)) / 60;
+    v_minute integer := date_part('epoch', p_bucket_time - queen._bucket(p_bucket_time, 60)) / 60; -- the minute of the hour, from 0 to 59
+    -- The queues in which the statistics refresh has seen pushes that the metrics lack.
     v_uncounted uuid[] := ARRAY(SELECT c.queue_id FROM queen.push_counts c WHERE c.stored > c.counted);
     r_differences queen.queue_lag_metrics[];
     r_counters queen.queue_lag_metrics[];
@@ -35,6 +36,7 @@ BEGIN
         ORDER BY e.ord);
     PERFORM queen._lock_metrics_queues(v_ids || v_uncounted);
     WITH measured AS (
+        -- The entries, summed for each queue. v_ids has the queue of each entry by position.
         SELECT i.queue_id,
             sum(e.push_requests) AS push_requests, sum(e.push_messages) AS push_messages,
             sum(e.pop_messages) AS pop_messages, sum(e.pop_empty) AS pop_empty, sum(e.transactions) AS transactions,
@@ -50,6 +52,7 @@ BEGIN
         JOIN unnest(v_ids) WITH ORDINALITY i (queue_id, ord) USING (ord)
         GROUP BY i.queue_id
     ), living AS (
+        -- The queues that still exist. One is idle if it had only empty pops and waiting (parked) ones.
         SELECT m.*, coalesce(s.child_count, 0) AS partitions,
             greatest(m.push_requests, m.push_messages, m.pop_messages, m.transactions, m.ack_requests, m.ack_success,
                 m.ack_failed, m.conflated, m.lag_count, 0) = 0 AS is_idle
@@ -57,6 +60,7 @@ BEGIN
         JOIN queen.queues q ON q.id = m.queue_id
         LEFT JOIN queen.stats s ON s.stat_type = 'queue' AND s.stat_key = m.queue_id::text
     ), idle AS (
+        -- Each array_fill makes an array with one element, whose subscript is the minute.
         INSERT INTO queen.idle_minutes AS i (hour_at, queue_id, hostname, worker_id, partition_count, empty_pops, parked)
         SELECT queen._bucket(p_bucket_time, 60), l.queue_id, p_hostname, p_worker_id, l.partitions,
             array_fill(coalesce(l.pop_empty, 0), '{1}', ARRAY[v_minute]),
@@ -81,8 +85,9 @@ BEGIN
     )
     SELECT count(*), ARRAY(
         SELECT ROW(p_bucket_time, b.queue_id, b.pop_messages, b.push_requests, b.push_messages, b.pop_empty, b.transactions,
-            b.ack_requests, b.ack_success, b.ack_failed, b.conflated, b.lag_ms / nullif(b.lag_count, 0), b.max_lag_ms,
-            b.lag_count, b.parked, 0, 0, b.partitions)::queen.queue_lag_metrics
+            b.ack_requests, b.ack_success, b.ack_failed, b.conflated, /* avg_lag_ms */ b.lag_ms / nullif(b.lag_count, 0),
+            b.max_lag_ms, b.lag_count, b.parked, /* partitions_created */ 0, /* partitions_deleted */ 0,
+            b.partitions)::queen.queue_lag_metrics
         FROM busy b)
     INTO written, r_counters FROM living;
     r_differences := queen._add_reported_pushes(r_counters, v_uncounted);

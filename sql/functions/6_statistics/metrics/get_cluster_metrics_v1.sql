@@ -19,6 +19,7 @@ AS $$
         FROM queen.stats s
         WHERE s.stat_type = 'queue'
     ) k
+    -- No row for a session that is restricted to a tenant other than the default one.
     WHERE (SELECT queen._sees_all_tenants() OR queen._current_tenant() = '00000000-0000-0000-0000-000000000001')
 $$;
 COMMENT ON FUNCTION queen.get_cluster_metrics_v1() IS

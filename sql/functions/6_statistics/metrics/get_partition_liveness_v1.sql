@@ -17,7 +17,7 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_now timestamptz := statement_timestamp();
-    v_large uuid[] := queen._queues_beyond_scan();
+    v_large uuid[] := queen._queues_beyond_scan(); -- the queues with too many partitions to read
 BEGIN
     RETURN (
         SELECT json_build_object(
@@ -55,6 +55,7 @@ BEGIN
                 OFFSET 0
             ) p ON true
             CROSS JOIN LATERAL (
+                -- The partition's row has the time of its newest message only while it is settled.
                 SELECT queen._last_write(p.last_write_at, CASE WHEN p.settled THEN p.last_stamp
                     ELSE (SELECT h.head_stamp FROM queen.partition_head h WHERE h.id = p.id) END) AS at
             ) w

@@ -1,6 +1,8 @@
 /*
  * Builds the response of GET /api/v1/analytics/worker-metrics.
  *
+ * Here a worker is a server process.
+ *
  * Isolation: any; one statement.
  * Bounds:    the rows in the range, one per server and flush, and one per queue and minute.
  * Raises:    QN403 unless the session may act for the default tenant.
@@ -21,8 +23,8 @@ DECLARE
 BEGIN
     PERFORM queen._require_whole_server();
     RETURN json_build_object(
-            'timeRange', json_build_object('from', queen._utc_ms(v_from), 'to', queen._utc_ms(v_to)),
-            'bucketMinutes', v_minutes,
+        'timeRange', json_build_object('from', queen._utc_ms(v_from), 'to', queen._utc_ms(v_to)),
+        'bucketMinutes', v_minutes,
         'pointCount', (SELECT count(DISTINCT queen._bucket(m.bucket_time, v_minutes)) FROM queen.worker_metrics m
             WHERE m.bucket_time >= queen._bucket(v_from, 1) AND m.bucket_time <= v_to
               AND (p_hostname IS NULL OR m.hostname = p_hostname)

@@ -8,6 +8,7 @@ LANGUAGE sql STABLE AS $$
         coalesce(stats.retained_bytes, 0), coalesce(stats.child_count, 0), coalesce(readers.groups, 0)
     FROM queen.queues queue
     LEFT JOIN (
+        -- The groups that are subscribed to the whole queue, and those that only have cursors.
         SELECT u.queue_id, count(*) AS groups
         FROM (
             SELECT x.queue_id, x.consumer_group FROM queen.consumer_groups_metadata x
@@ -70,7 +71,7 @@ DECLARE
     v_to timestamptz := coalesce(p_to, statement_timestamp());
     v_from timestamptz := queen._series_start(coalesce(p_from, least(statement_timestamp(), v_to) - interval '1 hour'));
     v_minutes integer := queen._series_minutes(v_from, v_to);
-    v_length double precision := greatest(extract(epoch FROM v_to - v_from) / 60, 1);
+    v_length double precision := greatest(extract(epoch FROM v_to - v_from) / 60, 1); -- the whole range in minutes; v_minutes is one bucket
 BEGIN
     IF v_group_by NOT IN ('namespace', 'task', 'queue') THEN
         PERFORM queen._raise('QN400', 'bad groupBy', 'groupBy');
@@ -80,16 +81,18 @@ BEGIN
             SELECT id, name COLLATE "C", namespace COLLATE "C", task COLLATE "C", pending, processing, dead, bytes, partitions, groups
             FROM queen._workload_queues(v_tenant)
         ), measured AS MATERIALIZED (
+            -- The counters of each queue and minute, with their bucket.
             SELECT m.*, queen._bucket(m.bucket_time, v_minutes) AS at
             FROM queen._queue_minutes(queen._bucket(v_from, 1), v_to) m
             JOIN tenant_queue q ON q.id = m.queue_id
         ), used AS (
+            -- A queue is active if messages were pushed or popped, and touched if it had any request.
             SELECT m.queue_id, sum(m.push_message_count + m.pop_count) > 0 AS active,
                 sum(m.push_request_count + m.pop_count + m.pop_empty_count + m.ack_request_count + m.transaction_count) > 0 AS touched
             FROM measured m
             GROUP BY 1
         ), axis AS (
-            SELECT DISTINCT m.at FROM measured m
+            SELECT DISTINCT m.at FROM measured m -- the buckets of every series
         ), member AS MATERIALIZED (
             -- Each queue appears under its grouping key and again in the tenant total.
             SELECT false AS is_total,
@@ -98,8 +101,9 @@ BEGIN
             WHERE (p_namespace IS NULL OR q.namespace = p_namespace) AND (p_task IS NULL OR q.task = p_task)
               AND (p_queue IS NULL OR q.name = p_queue)
             UNION ALL
-            SELECT true, '', q.* FROM tenant_queue q
+            SELECT true AS is_total, '' AS key, q.* FROM tenant_queue q
         ), pushed AS (
+            -- The keys with the most pushed messages.
             SELECT member.key, coalesce(sum(m.push_message_count), 0) AS messages
             FROM member
             LEFT JOIN measured m ON m.queue_id = member.id
@@ -129,6 +133,7 @@ BEGIN
             LEFT JOIN used ON used.queue_id = shown.id
             GROUP BY 1, 2
         ), cell AS (
+            -- The counters of each row and bucket. parked is the average number of waiting pops.
             SELECT shown.is_total, shown.key, m.at, sum(m.push_message_count) AS pushed, sum(m.pop_count) AS popped,
                 sum(m.pop_empty_count) AS empty, sum(m.ack_failed_count) AS failed,
                 sum(m.parked_count) / v_minutes AS parked, sum(m.avg_lag_ms * m.lag_count) / nullif(sum(m.lag_count), 0) AS avg_lag,
@@ -138,6 +143,7 @@ BEGIN
             GROUP BY 1, 2, 3
         ), series AS (
             SELECT backlog.is_total, backlog.key, json_build_object(
+                -- If there are no buckets, the outer join leaves one row without a time, which the filters remove.
                 'push', coalesce(json_agg(cell.pushed ORDER BY a.at) FILTER (WHERE a.at IS NOT NULL), '[]'),
                 'pop', coalesce(json_agg(cell.popped ORDER BY a.at) FILTER (WHERE a.at IS NOT NULL), '[]'),
                 'popEmpty', coalesce(json_agg(cell.empty ORDER BY a.at) FILTER (WHERE a.at IS NOT NULL), '[]'),

@@ -12,6 +12,7 @@ LANGUAGE sql STABLE AS $$
         h.parked[m.minute], h.partition_count
     FROM queen.idle_minutes h
     CROSS JOIN LATERAL (
+        -- The minutes of the hour, from 0 to 59, that lie in the range. They are the subscripts of the arrays.
         SELECT generate_series(
             ceil(date_part('epoch', greatest(p_from, h.hour_at) - h.hour_at) / 60)::integer,
             -- An hour whose other rows are merged is read to its end, as they are.
@@ -19,7 +20,7 @@ LANGUAGE sql STABLE AS $$
                 ELSE floor(date_part('epoch', least(p_to, h.hour_at + interval '59 minutes') - h.hour_at) / 60)::integer END)
     ) m (minute)
     WHERE h.hour_at >= queen._bucket(p_from, 60) AND h.hour_at <= p_to AND p_from <= p_to
-      AND h.parked[m.minute] IS NOT NULL
+      AND h.parked[m.minute] IS NOT NULL -- other minutes have no element
 $$;
 
 -- Returns the counters of the queues from p_from to p_to. A queue can have several rows for a minute.

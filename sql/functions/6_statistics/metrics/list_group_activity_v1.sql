@@ -8,13 +8,14 @@ CREATE OR REPLACE FUNCTION queen.list_group_activity_v1(p_max_rows integer DEFAU
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
+    -- NULL stands for all tenants. The default tenant, whose id ends in 1, sees them all.
     v_tenant uuid := CASE WHEN NOT queen._sees_all_tenants() THEN nullif(queen._current_tenant(), '00000000-0000-0000-0000-000000000001') END;
 BEGIN
     RETURN to_json(ARRAY(
         SELECT json_build_object('queue', queue.name, 'consumerGroup', stats.consumer_group,
             'consumed', coalesce(sum(totals.consumed), 0),
             'idleSeconds', queen._lag_seconds(coalesce(max(activity.active_at), min(queue.created_at)), statement_timestamp())
-                * (sum(stats.leases) = 0)::integer)
+                * (sum(stats.leases) = 0)::integer) -- 0 while the group holds a lease
         FROM queen.group_stats stats
         JOIN queen.queues queue
             ON queue.id = stats.queue_id AND queue.deleted_at IS NULL AND (v_tenant IS NULL OR queue.tenant_id = v_tenant)

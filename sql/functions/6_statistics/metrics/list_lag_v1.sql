@@ -3,6 +3,9 @@
  * number of metric series; a limit below 1 returns no rows. The lag of queues is that of the last statistics refresh,
  * and with p_stored so is the lag of groups.
  *
+ * The queues come first, with a NULL group. The last column is the number of rows of that kind before the limit. Queues of
+ * different tenants with the same name are merged; the default tenant, whose id ends in 1, sees all tenants.
+ *
  * Isolation: any; one statement.
  * Bounds:    partitions x groups rows, the open messages and the dead letters, except in ranges that have not changed.
  *            With p_stored, one row per queue and group.
@@ -20,7 +23,7 @@ AS $$
         WHERE q.deleted_at IS NULL AND (q.tenant_id = (SELECT queen._current_tenant())
             OR (SELECT queen._sees_all_tenants() OR queen._current_tenant() = '00000000-0000-0000-0000-000000000001'))
     )
-    (SELECT q.name, NULL, sum(s.pending_messages)::bigint, max(s.max_lag_seconds), sum(s.dead_letter_messages)::bigint,
+    (SELECT q.name, NULL AS consumer_group, sum(s.pending_messages)::bigint, max(s.max_lag_seconds), sum(s.dead_letter_messages)::bigint,
         count(*) OVER ()
      FROM queen.stats s
      JOIN visible q ON q.id = s.queue_id
@@ -31,7 +34,7 @@ AS $$
     UNION ALL
     -- As in group_status, lag includes partitions that the group has not read yet and excludes messages removed by
     -- compaction.
-    (SELECT g.queue, g.consumer_group, sum(g.lag)::bigint, 0, 0, count(*) OVER ()
+    (SELECT g.queue, g.consumer_group, sum(g.lag)::bigint AS pending, 0 AS lag_seconds, 0 AS dead_letters, count(*) OVER () AS series
      FROM (
          SELECT q.name AS queue, s.consumer_group, s.lag
          FROM queen.group_stats s

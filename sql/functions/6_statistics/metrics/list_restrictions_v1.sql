@@ -25,15 +25,17 @@ AS $$
         LEFT JOIN LATERAL queen._group_state(s, statement_timestamp()) t ON s.queue_id IS NOT NULL
         WHERE q.has_controls
     )
-    (SELECT s.name, NULL, bool_and(s.paused_at IS NOT NULL), false,
-        coalesce(max(s.lag_seconds) FILTER (WHERE s.state <> 'paused'), 0)::bigint, count(*) OVER ()
+    (SELECT s.name, NULL AS consumer_group, bool_and(s.paused_at IS NOT NULL) AS paused, false AS limited,
+        coalesce(max(s.lag_seconds) FILTER (WHERE s.state <> 'paused'), 0)::bigint AS unpaused_lag_seconds,
+        count(*) OVER () AS series -- the rows of this kind before the limit
      FROM states s
      GROUP BY s.name
      HAVING bool_or(s.paused_at IS NOT NULL OR s.state = 'paused')
      ORDER BY max(s.lag_seconds) DESC NULLS LAST, 1
      LIMIT greatest(p_max_rows, 0))
     UNION ALL
-    (SELECT s.name, s.consumer_group, bool_and(s.state = 'paused'), bool_or(s.state = 'limited'), 0, count(*) OVER ()
+    (SELECT s.name, s.consumer_group, bool_and(s.state = 'paused') AS paused, bool_or(s.state = 'limited') AS limited,
+        0 AS unpaused_lag_seconds, count(*) OVER () AS series
      FROM states s
      GROUP BY s.name, s.consumer_group
      HAVING bool_and(s.state = 'paused') OR bool_or(s.state = 'limited')

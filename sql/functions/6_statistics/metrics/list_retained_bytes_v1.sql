@@ -10,7 +10,7 @@ RETURNS SETOF queen.retained_bytes_row
 LANGUAGE sql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 AS $$
-    SELECT q.name, sum(s.retained_bytes)::bigint, sum(s.segment_count)::bigint, count(*) OVER ()
+    SELECT q.name, sum(s.retained_bytes)::bigint, sum(s.segment_count)::bigint, count(*) OVER () AS series -- before the limit
     FROM queen.stats s
     JOIN queen.queues q ON q.id = s.queue_id AND q.deleted_at IS NULL
     WHERE (q.tenant_id = (SELECT queen._current_tenant())

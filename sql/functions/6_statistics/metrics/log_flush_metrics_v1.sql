@@ -1,6 +1,10 @@
 /*
  * Writes a server's counters, a process sample and its per-queue counters. A repeated p_flush_id is ignored.
  *
+ * Here a worker is a server process. p_worker has its counters since its last flush, p_system the summaries of its CPU, memory and
+ * connections, and p_queues an array of counters by queue. worked is the number of queues. v_push_difference corrects the server's
+ * count by the messages that were pushed through SQL; see push_counts.sql.
+ *
  * Locks:     the queues, their rows for the minute, then the lifetime totals row.
  * Isolation: READ COMMITTED only.
  * Bounds:    one row per queue given; a server sends at most 20,000.

@@ -7,6 +7,8 @@
  */
 CREATE OR REPLACE FUNCTION queen._merge_queue_hour(p_hour timestamptz, p_max_rows integer) RETURNS integer
 LANGUAGE sql VOLATILE AS $$
+    -- For each of three tables, delete the rows after the start of the hour, and store their sums at its start. The final SELECT
+    -- does that for the queues' counters. In retention_history, the zero partition id marks a sum.
     WITH minutes AS (
         DELETE FROM queen.queue_lag_metrics m WHERE m.ctid = ANY (ARRAY(
             SELECT x.ctid FROM queen.queue_lag_metrics x
@@ -49,6 +51,7 @@ $$;
  */
 CREATE OR REPLACE FUNCTION queen._merge_server_hour(p_hour timestamptz) RETURNS integer
 LANGUAGE sql VOLATILE AS $$
+    -- Replace the counters (worker_metrics) and the samples (system_metrics) with one row for each server.
     WITH flushes AS (
         DELETE FROM queen.worker_metrics m WHERE m.bucket_time >= p_hour AND m.bucket_time < p_hour + interval '1 hour'
         RETURNING m.*
@@ -93,6 +96,7 @@ LANGUAGE sql VOLATILE AS $$
             SELECT x.ctid FROM queen.retention_history x
             WHERE x.executed_at >= p_hour AND x.executed_at < p_hour + interval '1 hour'
               AND x.retention_type = 'completed_retention' AND x.unread_deleted = 0
+              -- A row with the zero id and no list of partitions is already a sum.
               AND (x.partition_id <> '00000000-0000-0000-0000-000000000000' OR x.partition_ids IS NOT NULL)
             ORDER BY x.executed_at LIMIT p_max_rows FOR UPDATE SKIP LOCKED))
         RETURNING h.tenant_id, h.queue_id, h.executed_at, h.messages_deleted, h.bytes_deleted, h.rows_deleted, h.events

@@ -1,6 +1,9 @@
 -- Servers report the messages that they store, but not those that are pushed through SQL, as in an application's
 -- transaction. The statistics refresh sees all of them in the offsets, but misses some when partitions are deleted. Neither
 -- total is ever too high, so the metrics follow the higher one, and no message counts twice whichever sees it first.
+--
+-- In push_counts, stored is the total of the refresh, and reported that of the servers. counted is what the metrics have so far,
+-- and added what the latest flush has added to that.
 
 /*
  * Adds the messages that were stored since the previous count. Call it before the new counts are stored.
@@ -51,6 +54,7 @@ BEGIN
             added = greatest(p.stored, p.reported + excluded.reported) - p.counted
         RETURNING p.queue_id, p.added
     )
+    -- Only queue_id, push_message_count (the difference) and partition_count (the last field) have a value.
     SELECT array_agg(ROW(NULL, c.queue_id, 0, 0, c.added - f.messages, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0,
         (SELECT s.child_count FROM queen.stats s WHERE s.queue_id = c.queue_id))::queen.queue_lag_metrics)
     INTO r_differences

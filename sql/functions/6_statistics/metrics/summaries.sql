@@ -43,6 +43,7 @@ BEGIN
     PERFORM queen._store_maintenance_position(p_task, p_queue_id => NULL, p_settings => '',
         p_scanned_to => v_hour); -- keeps out a concurrent call
     FOR i IN 1..200 LOOP
+        -- Skip to the next hour that has a row in any of the tables.
         v_hour := queen._bucket(least(v_end,
             (SELECT min(m.bucket_time) FROM queen.queue_lag_metrics m WHERE m.bucket_time >= v_hour),
             (SELECT min(m.bucket_time) FROM queen.queue_parked_replica m WHERE m.bucket_time >= v_hour),

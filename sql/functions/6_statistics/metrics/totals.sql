@@ -5,7 +5,7 @@
  */
 CREATE OR REPLACE FUNCTION queen._totals() RETURNS SETOF queen.worker_metrics_summary
 LANGUAGE sql STABLE AS $$
-    SELECT true,
+    SELECT true AS singleton,
         coalesce(sum(s.total_push_requests), 0)::bigint, coalesce(sum(s.total_pop_requests), 0)::bigint,
         coalesce(sum(s.total_ack_requests), 0)::bigint, coalesce(sum(s.total_push_messages), 0)::bigint,
         coalesce(sum(s.total_pop_messages), 0)::bigint, coalesce(sum(s.total_ack_messages), 0)::bigint,

@@ -1,3 +1,6 @@
+-- A large queue "has ranges": its partitions are divided by id, and the counts of each range are stored, so that a search can skip
+-- the finished ones. A cursor may have open messages if its next_due is set.
+
 /*
  * Returns the cursors of all live queues that hold a lease at p_now, and may return others that have open messages. The
  * queues without ranges are joined together, so that the planner can scan the cursors if that is cheaper.
@@ -18,7 +21,7 @@ BEGIN
     UNION ALL
     SELECT x.* FROM unnest(r_queues.ranged) q (id)
     CROSS JOIN LATERAL queen._leased_cursors(q.id, p_group => NULL, p_now => p_now) x
-    WHERE (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = x.partition_id) = q.id;
+    WHERE (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = x.partition_id) = q.id; -- a range also spans other queues' partitions
 END $$;
 
 -- Reports whether a message that has been delivered so often is stuck, whatever its lease. The function is inlined.

@@ -61,6 +61,8 @@ BEGIN
     )
     SELECT array_agg(c.queue_id) INTO v_changed
     FROM (
+        -- The branches find, in order: changes of dead letters; pushes and deletions; new dead letters; the changes in
+        -- queue_changes, such as seeks; and groups that have worked, unless they had no lag and a cursor in every partition.
         SELECT n.queue_id FROM noted n
         UNION
         SELECT queen._changed_logs(v_since)

@@ -23,12 +23,13 @@ BEGIN
     r_range.subscriptions := queen._hash_subscriptions(p_queue_id);
     r_range.counts := jsonb_strip_nulls(to_jsonb(r_counts) - 'queue_id');
     SELECT coalesce(jsonb_agg(jsonb_strip_nulls(to_jsonb(g) - '{queue_id,registered,consumed_per_second}'::text[])), '[]'),
-        r_counts.pending + r_counts.open_messages + coalesce(sum(g.lag + g.leases + g.stuck_partitions), 0) = 0,
+        r_counts.pending + r_counts.open_messages + coalesce(sum(g.lag + g.leases + g.stuck_partitions), 0) = 0, -- finished
+        -- The size is the number of rows that a count reads. An open message counts as a tenth, because it needs no join.
         r_counts.partitions + r_counts.dead + r_counts.open_messages / 10 + coalesce(sum(g.partitions), 0),
         coalesce(sum(g.leases), 0)
     INTO r_range.groups, r_range.finished, r_range.size, v_leases
     FROM unnest(r_counted.groups) g WHERE g.partitions + g.lag > 0;
-    -- A lease ends without a write.
+    -- The hash lets a later count skip an unfinished range. That is impossible with a lease, which ends without a write.
     r_range.row_versions := CASE WHEN NOT r_range.finished AND v_leases = 0
         THEN queen._hash_row_versions(p_first_id, p_next_id) END;
     r_range.received_by := CASE WHEN r_range.finished
@@ -46,6 +47,7 @@ BEGIN
         SELECT c.consumer_group
         FROM queen._range_partitions(p_queue_id, p_first_id, p_next_id) p
         JOIN queen.log_consumers c ON c.partition_id = p.id
+        -- No seek has skipped messages, and none of the stored ones is older than the group.
         WHERE c.partition_id >= p_first_id AND c.partition_id < p_next_id AND c.sought_past IS NULL
           AND c.first_received <= p.log_start
         GROUP BY c.consumer_group
@@ -66,14 +68,17 @@ LANGUAGE sql STABLE AS $$
         ARRAY(
             SELECT ROW(p_queue_id, g.consumer_group, bool_or(g.registered), sum(g.partitions), sum(g.lagging_partitions),
                 sum(g.lag), min(g.oldest_pending_at), sum(g.stuck_partitions), sum(g.leases), sum(g.consumed),
-                0)::queen.group_stats
+                /* consumed_per_second */ 0)::queen.group_stats
             FROM (
                 SELECT c.consumer_group, false AS registered, c.partitions, c.lagging_partitions, c.lag,
                     c.oldest_pending_at, c.stuck_partitions, c.leases, c.consumed
                 FROM unnest(r_ranges) r
                 CROSS JOIN LATERAL jsonb_populate_recordset(NULL::queen.group_stats, r.groups) c
                 UNION ALL
-                SELECT m.consumer_group, true, 0, 0, 0, NULL, 0, 0, 0 FROM queen.consumer_groups_metadata m
+                -- The groups that are subscribed to the whole queue.
+                SELECT m.consumer_group, true AS registered, 0 AS partitions, 0 AS lagging_partitions, 0 AS lag,
+                    NULL AS oldest_pending_at, 0 AS stuck_partitions, 0 AS leases, 0 AS consumed
+                FROM queen.consumer_groups_metadata m
                 WHERE m.queue_id = p_queue_id AND m.partition_name = '' AND m.namespace = '' AND m.task = ''
             ) g
             GROUP BY g.consumer_group)

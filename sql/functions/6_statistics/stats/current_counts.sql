@@ -23,6 +23,7 @@ BEGIN
     ELSIF cardinality(p_queue_ids) > 100 THEN
         PERFORM set_config('plan_cache_mode', 'force_custom_plan', true);
     END IF;
+    -- Estimate the partitions and cursors to read. A queue without a row in queen.stats counts as 1,000.
     SELECT coalesce(sum(s.child_count), 0) + 1000 * (cardinality(p_queue_ids) - count(*))
         + (SELECT coalesce(sum(g.partitions), 0) FROM queen.group_stats g WHERE g.queue_id = ANY (p_queue_ids))
     INTO v_rows

@@ -41,6 +41,8 @@ BEGIN
         stored AS (
             SELECT date_trunc(v_interval, x.created_at, 'UTC') AS at, sum(x.frames) AS messages
             FROM (
+                -- The queues that can be scanned, and then those that cannot (v_large). EXISTS skips the first join if there are
+                -- none.
                 SELECT s.created_at, s.frames FROM matching q
                 JOIN queen.log_partitions p ON p.queue_id = q.id
                 JOIN queen.log_segments s ON s.partition_id = p.id AND s.base_offset >= p.log_start
@@ -58,6 +60,7 @@ BEGIN
             GROUP BY 1
         ),
         point AS (
+            -- Every interval of the range, including the empty ones.
             SELECT to_timestamp(g.second) AS at
             FROM generate_series(
                 extract(epoch FROM date_trunc(v_interval, v_from, 'UTC'))::bigint,

@@ -11,7 +11,7 @@ CREATE OR REPLACE FUNCTION queen.get_overview_v1(
 LANGUAGE sql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
     WITH who AS MATERIALIZED (
-        SELECT t.id, t.id = '00000000-0000-0000-0000-000000000001' AS whole
+        SELECT t.id, t.id = '00000000-0000-0000-0000-000000000001' AS whole -- the default tenant sees all tenants
         FROM (SELECT queen._tenant(p_tenant_id) AS id) t
     ),
     live AS (
@@ -43,6 +43,7 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
         CROSS JOIN who w
         LEFT JOIN queen._totals() m ON w.whole
     ),
+    -- The last five minutes, which are the 300 seconds of the rates below. The ages are converted to seconds.
     recent AS (
         SELECT
             sum(m.push_message_count) AS pushed,

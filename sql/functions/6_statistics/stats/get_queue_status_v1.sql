@@ -15,6 +15,7 @@ LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     r_queue queen.queues := queen._find_queue(p_queue, queen._tenant(p_tenant_id));
+    -- The stored counts if the queue has too many partitions to list, and otherwise NULL.
     r_stored queen.stats := (
         SELECT s FROM queen.stats s
         WHERE s.queue_id = r_queue.id AND CASE WHEN p_max_partitions IS NULL THEN s.child_count > queen._max_listed_partitions()

@@ -17,12 +17,14 @@ LANGUAGE sql STABLE AS $$
         FROM queen.stats_history h
         WHERE h.stat_type = p_type AND h.stat_key = p_key AND h.step_seconds = p_step
         UNION ALL
-        SELECT 'infinity', 0, 0, p_pending, p_dead_letters, p_oldest
+        -- The current backlog acts as a change after all steps.
+        SELECT 'infinity' AS step_at, 0 AS pushed, 0 AS consumed, p_pending, p_dead_letters, p_oldest
     )
     SELECT t.counted_at, round((coalesce(c.pushed, 0) / t.seconds)::numeric, 3),
         round((coalesce(c.consumed, 0) / t.seconds)::numeric, 3), coalesce(n.pending_before, 0),
         coalesce(n.dead_letters_before, 0),
         floor(greatest(extract(epoch FROM t.counted_at - queen._clamp_time(n.oldest_pending_before)), 0))
+    -- The system has a row for every step. Another series has one only for the steps in which it changed.
     FROM queen.stats_history t
     LEFT JOIN change c ON c.step_at = t.step_at
     -- The backlog at the end of a step is the backlog before the next change.
@@ -63,6 +65,8 @@ BEGIN
     SELECT s.* INTO r_now FROM queen.stats s WHERE s.stat_type = v_type AND s.stat_key = v_key;
     SELECT g.* INTO r_group FROM queen.group_stats g
     WHERE g.queue_id = r_now.queue_id AND g.consumer_group = p_consumer_group;
+    -- The stored counts include a task's canceled and expired jobs until a pop passes them. The history leaves them out. For a
+    -- group that runs no task, the subquery is NULL and its lag stays as it is.
     r_now.pending_messages := r_now.pending_messages - (
         SELECT coalesce(sum(u.jobs), 0) FROM queen._unpassed_jobs() u
         WHERE u.tenant_id = v_tenant AND (p_queue IS NULL OR u.queue_id = r_now.queue_id));

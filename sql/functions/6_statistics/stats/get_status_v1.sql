@@ -20,7 +20,7 @@ DECLARE
     v_now timestamptz := clock_timestamp();
     v_to timestamptz := coalesce(p_to, v_now);
     v_from timestamptz := queen._series_start(coalesce(p_from, v_now - interval '1 hour'));
-    v_ids uuid[];
+    v_ids uuid[]; -- NULL without a filter
     v_points json;
 BEGIN
     PERFORM queen._require_whole_server();
@@ -41,6 +41,7 @@ BEGIN
             'throughput', v_points,
             'queues', queen._status_queues(v_ids),
             'messages', json_build_object(
+                -- The counters of servers (m) miss calls through SQL, so the totals are at least the stored counts (s).
                 'total', greatest(m.total_push_messages, s.total_messages),
                 'pending', coalesce(s.pending_messages, 0),
                 'processing', coalesce(s.processing_messages, 0),
@@ -98,6 +99,7 @@ LANGUAGE sql STABLE AS $$
     FROM queen._busy_cursors(p_now) c
     CROSS JOIN LATERAL (SELECT x.log_start FROM queen.log_partitions x WHERE x.id = c.partition_id OFFSET 0) p
     CROSS JOIN LATERAL (
+        -- A lease covers the offsets after done, up to last: a cursor's batch, or one open message. worker_id is a lease id.
         SELECT c.worker_id, c.committed, c.batch_end WHERE c.lease_expires_at > p_now
         UNION ALL
         SELECT o.lease_id, o."offset" - 1, o."offset" FROM queen.log_open_messages o

@@ -39,6 +39,7 @@ LANGUAGE sql STABLE AS $$
     CROSS JOIN LATERAL (
         SELECT g.*, bool_and(g.name = ANY (idle.groups)) OVER () AS all_idle
         FROM (
+            -- Only one branch has rows: the stored counts, or with p_current the recount.
             SELECT s.consumer_group, s.lagging_partitions, s.lag, s.oldest_pending_at
             FROM queen.group_stats s
             WHERE NOT p_current AND s.queue_id = queue.id

@@ -25,9 +25,11 @@ BEGIN
                 coalesce(CASE
                     WHEN p_sort IN ('pending', 'lag') THEN -backlog.pending
                     WHEN p_sort = 'age' THEN queen._time_rank(groups.oldest_pending_at)
-                    -- Within a state, the longest lag comes first.
+                    -- Within a state, the longest lag comes first: the state's rank is multiplied by 10^17, and the time in
+                    -- milliseconds, at most 10^16, is added.
                     WHEN p_sort = 'state' THEN status.rank * 100000000000000000
                         + least(queen._time_rank(groups.oldest_pending_at) / 1000, 10000000000000000) END, 0) AS rank
+            -- The counted groups, and those subscribed to a whole queue. One that has not been counted yet has a NULL lag.
             FROM ((SELECT x.*, x AS counts FROM queen.group_stats x) s FULL JOIN (
                 SELECT m.queue_id, m.consumer_group, m.subscription_mode FROM queen.consumer_groups_metadata m
                 WHERE m.partition_name = '' AND m.namespace = '' AND m.task = ''
@@ -35,6 +37,7 @@ BEGIN
             JOIN queen.queues queue ON queue.id = groups.queue_id
             LEFT JOIN queen.stats queue_stats ON queue_stats.queue_id = groups.queue_id
             LEFT JOIN queen.task_counts jobs ON jobs.queue_id = groups.queue_id AND jobs.consumer_group = groups.consumer_group
+            -- For the group of a task, this leaves out the canceled and expired jobs that no pop has passed.
             CROSS JOIN LATERAL (SELECT least(coalesce(groups.lag, 0), queen._sum_unfinished(jobs))) backlog (pending)
             CROSS JOIN LATERAL queen._group_state(groups.counts, queue_stats.last_computed_at) status
             WHERE queue.tenant_id = v_tenant AND queue.deleted_at IS NULL AND (p_queue IS NULL OR queue.name = p_queue)

@@ -19,6 +19,8 @@ DECLARE
     r_after record := queen._parse_page(p_sort, '{name,pending,age,deadLetters,size,bytes}', p_limit, p_after);
 BEGIN
     RETURN (
+        -- Pages are in ascending order of rank, so counts are negated. unpassed are a task's canceled and expired jobs that no pop
+        -- has passed; the stored pending_messages includes them.
         WITH matching AS (
             SELECT q.id, q.name, q.namespace, q.task, q.cleanup_policy, q.created_at, q AS queue, coalesce(u.jobs, 0) AS unpassed,
                 coalesce(CASE p_sort
@@ -53,6 +55,7 @@ BEGIN
                 'processing', coalesce(stats.processing_messages, 0),
                 'deadLetters', coalesce(stats.dead_letter_messages, 0),
                 'oldestPendingAt', queen._utc_ms(stats.oldest_pending_at),
+                -- Messages without segments mean that the size has not been measured yet.
                 'retainedBytes', CASE WHEN stats.segment_count > 0 OR stats.total_messages = 0 THEN stats.retained_bytes END,
                 'pushedPerSecond', round(coalesce(stats.pushed_per_second, 0)::numeric, 3),
                 'consumedPerSecond', round(coalesce(consumers.rate, 0)::numeric, 3),

@@ -17,9 +17,9 @@ DECLARE
     v_timeout text := queen._limit_lock_wait();
     v_busy boolean;
     v_since timestamptz;
-    v_scan boolean;
-    v_queues uuid[];
-    v_ranged uuid[];
+    v_scan boolean; -- whether to read the segments of all queues in sequence
+    v_queues uuid[]; -- the queues to measure whole; later all that were measured, in the order of v_bytes and v_segments
+    v_ranged uuid[]; -- the queues to measure by range
     v_bytes bigint[];
     v_segments bigint[];
     v_updated integer := 0;
@@ -30,7 +30,7 @@ BEGIN
     v_busy := NOT pg_try_advisory_xact_lock(queen._lock_id('retained_bytes'));
     IF NOT v_busy THEN
         v_since := queen._take_changes_since('retained_bytes');
-        -- A queue that had no row in queen.stats at its last measurement has messages but no segments there.
+        -- 1. Choose the queues. Scan if those to measure whole have more than a quarter of all partitions and segments.
         SELECT array_agg(queue.id) FILTER (WHERE work.due AND ranged.id IS NULL),
             array_agg(ranged.id) FILTER (WHERE work.due AND ranged.id = queue.id),
             sum(work.size) FILTER (WHERE work.due AND ranged.id IS NULL) > sum(work.size) / 4
@@ -42,11 +42,13 @@ BEGIN
         LEFT JOIN queen._changed_logs(CASE WHEN p_changed_only THEN v_since ELSE '-infinity' END) changed (id)
             ON changed.id = queue.id
         CROSS JOIN LATERAL (
+            -- A queue is due if it has changed, or has no stored measurement: its row in queen.stats is missing, or has messages
+            -- but no segments because it was missing at the last measurement.
             SELECT changed.id IS NOT NULL OR coalesce(stats.segment_count = 0 AND stats.total_messages > 0, true) AS due,
                 1 + coalesce(stats.child_count + stats.segment_count, 0) AS size
         ) work
         WHERE queue.deleted_at IS NULL;
-        -- The planner's statistics cannot tell a small queue from a large one beside it.
+        -- 2. Measure them. The planner's statistics cannot tell a small queue from a large one beside it.
         PERFORM set_config('enable_seqscan', (v_scan IS TRUE)::text, true);
         SELECT array_agg(m.queue_id), array_agg(m.bytes), array_agg(m.segments) INTO v_queues, v_bytes, v_segments
         FROM queen._measure_queues(v_queues, v_scan IS TRUE) m;
@@ -54,6 +56,7 @@ BEGIN
         SELECT v_queues || array_agg(m.queue_id), v_bytes || array_agg(m.bytes), v_segments || array_agg(m.segments)
         INTO v_queues, v_bytes, v_segments
         FROM queen._measure_ranges(v_ranged) m;
+        -- 3. Store the sizes.
         SELECT s.updated, s.changed INTO v_updated, v_changed
         FROM queen._store_retained_bytes(v_queues, v_bytes, v_segments, clock_timestamp()) s;
     END IF;
@@ -105,7 +108,7 @@ BEGIN
     LEFT JOIN queen.stats s ON s.queue_id = q.id
     WHERE q.deleted_at IS NULL AND coalesce(m.queue_id, s.queue_id) IS NOT NULL
     ON CONFLICT DO NOTHING;
-    -- A skip scan: one index lookup per queue, however long its history.
+    -- Delete the history of deleted queues. noted is a skip scan: one index lookup per queue, however long its history.
     WITH RECURSIVE noted AS (
         (SELECT h.queue_id FROM queen.queue_size_history h ORDER BY h.queue_id LIMIT 1)
         UNION ALL

@@ -43,6 +43,8 @@ $$;
 CREATE OR REPLACE FUNCTION queen._measure_ranges(p_queue_ids uuid[])
 RETURNS TABLE (queue_id uuid, bytes bigint, segments bigint)
 LANGUAGE sql VOLATILE AS $$
+    -- is_unwritten: nothing has been written to the range since its count. is_known: it also has a measurement, which still holds.
+    -- is_new: it has none, so the fresh one is stored.
     WITH measured AS MATERIALIZED (
         SELECT queue.id, (ranges.stored).first_id, (ranges.stored).counted_at,
             writes.is_unwritten AND NOT earlier.is_known AS is_new,

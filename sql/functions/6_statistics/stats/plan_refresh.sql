@@ -9,6 +9,7 @@ $$;
 -- nothing has changed, so it runs only once in as many intervals as there are thousands of queues.
 CREATE OR REPLACE FUNCTION queen._refresh_is_early(p_at timestamptz) RETURNS boolean
 LANGUAGE sql STABLE AS $$
+    -- Subtracting 0.5 rounds to the nearest interval. A previous refresh in the future means that the clock has stepped back.
     SELECT (q.queues > 1000 AND p_at >= s.at
         AND p_at - s.at < queen._refresh_interval() * (q.queues / 1000.0 - 0.5)) IS TRUE
     FROM (SELECT count(*) AS queues FROM queen.queues x WHERE x.deleted_at IS NULL) q
@@ -41,8 +42,11 @@ DECLARE
     v_changed uuid[] := ARRAY(
         SELECT unnest(queen._take_changed_queues()) UNION SELECT t.queue_id FROM queen.task_counts t WHERE t.changes_at <= p_at);
     v_period interval := queen._refresh_interval();
+    -- The queues that cannot be due, because their ranges are being counted over several refreshes.
     v_waiting uuid[] := CASE WHEN NOT p_all THEN queen._count_ranges_ahead(p_at) END;
 BEGIN
+    -- size estimates the rows that a count of the queue reads. A queue with a rate counts as changed, so that the rate can fall to
+    -- 0.
     WITH sized AS (
         SELECT queue.id, stats.counted_at,
             -- Storing the counts of a queue costs about as much as reading ten rows.
@@ -65,6 +69,9 @@ BEGIN
         LEFT JOIN unnest(v_changed) touched (id) ON touched.id = queue.id
         WHERE queue.deleted_at IS NULL
     ),
+    -- periods is the number of refresh intervals between two counts. While a queue is counted side by side with others, all smaller
+    -- ones are read in full, and of each larger one as many rows as it has itself. For changed queues of 50,000, 200,000 and
+    -- 900,000 rows, the second waits (50,000 + 200,000 + 200,000) / 100,000 = 4.5 intervals.
     waiting AS (
         SELECT z.*, greatest((sum(z.size) OVER smaller + z.size * (count(*) OVER alike - count(*) OVER smaller))
             / CASE WHEN z.changed THEN 100000 ELSE 1000 END, CASE WHEN NOT z.changed THEN count(*) OVER alike / 10.0 END) AS periods
@@ -75,6 +82,7 @@ BEGIN
     INTO due, outdated
     FROM waiting w
     CROSS JOIN LATERAL (
+        -- A queue is due unless its last count is less than its periods ago; one that was never counted is due too.
         -- A count from the future means that the clock has stepped back.
         SELECT (w.id = ANY (v_waiting)) IS NOT TRUE AND (p_all OR w.periods <= 1 OR (p_at >= w.counted_at
             AND p_at - w.counted_at < v_period * least(w.periods, 100000)) IS NOT TRUE) AS due

@@ -1,3 +1,7 @@
+-- A large queue is counted in ranges of 1,000 to 2,000 partition ids, whose counts are stored in counted_ranges. A range begins at
+-- its first_id and ends before that of the next. The first begins at the zero id. Its size is the number of rows that a count
+-- reads. It is finished if nothing in it is pending, open or leased, and current if it is finished and nothing has changed since.
+
 /*
  * Gives a first range to the queues that have become large, and removes the ranges of those that have shrunk to half of
  * that or were deleted. A range is read by partition id, together with the partitions of other queues, so a queue must
@@ -9,6 +13,7 @@
 CREATE OR REPLACE FUNCTION queen._choose_ranged_queues() RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
+    -- A queue is large if it has more than 2,000 partitions (child_count), and more than a 32nd of all.
     v_large bigint := greatest(2000, (
         SELECT s.child_count / 32 FROM queen.stats s WHERE s.stat_type = 'system' AND s.stat_key = 'global'));
     v_recent timestamptz := clock_timestamp() - interval '10 minutes';
@@ -18,6 +23,7 @@ BEGIN
         FROM queen.queues q
         LEFT JOIN queen.stats s ON s.queue_id = q.id
         CROSS JOIN LATERAL (
+            -- A billion stands for an unknown, large number. The first count of the range replaces it.
             SELECT CASE WHEN s.last_computed_at > v_recent THEN s.child_count
                 WHEN queen._is_wide(q.id, 100000) THEN 1000000000 ELSE s.child_count END AS child_count
             OFFSET 0
@@ -51,7 +57,7 @@ BEGIN
             FROM queen._ranges(p_queue_id) r OFFSET 0
         ) y
     ) x
-    WHERE NOT x.is_unchanged OR x.turn = 1;
+    WHERE NOT x.is_unchanged OR x.turn = 1; -- turn 1 is the unchanged range with the oldest count
 END $$;
 
 /*
@@ -73,6 +79,7 @@ BEGIN
     FOR r_range IN
         SELECT doubtful.stored, doubtful.next_id
         FROM (
+            -- total is the size of the queue's ranges that are in doubt, and preceding that of those before this one.
             SELECT ranges.*, sum((ranges.stored).size) OVER whole AS total,
                 sum((ranges.stored).size) OVER (whole ORDER BY ranges.next_id) - (ranges.stored).size AS preceding
             FROM (SELECT DISTINCT c.queue_id FROM queen.counted_ranges c WHERE NOT c.finished) queue
@@ -81,7 +88,7 @@ BEGIN
             WHERE NOT ranges.is_current
               -- Only a range that was finished at its last count has received_by.
               AND ((ranges.stored).counted_at IS NULL
-                  OR (ranges.stored).received_by IS NOT NULL AND (ranges.stored).counted_at <= stats.counted_at)
+                  OR ((ranges.stored).received_by IS NOT NULL AND (ranges.stored).counted_at <= stats.counted_at))
             WINDOW whole AS (PARTITION BY queue.queue_id)
         ) doubtful
         WHERE doubtful.total > 200000 AND doubtful.preceding < 200000
@@ -108,6 +115,8 @@ CREATE OR REPLACE FUNCTION queen._refresh_range(
 ) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
+    -- The first ids of the new ranges: that of the old one, and every 1,000th id that has at least 1,000 partitions from it on. A
+    -- range of 3,500 partitions thus becomes three, with 1,000, 1,000 and 1,500.
     v_bounds uuid[] := r_range.first_id || ARRAY(
         SELECT p.id
         FROM (
@@ -123,6 +132,7 @@ DECLARE
         ORDER BY p.id);
 BEGIN
     DELETE FROM queen.counted_ranges c WHERE c.queue_id = r_range.queue_id AND c.first_id = r_range.first_id;
+    -- Both branches leave the end of the last range to count as the last bound. A NULL p_max_partitions means no limit.
     IF cardinality(v_bounds) > p_max_partitions / 1000 THEN
         INSERT INTO queen.counted_ranges (queue_id, first_id, size)
         VALUES (r_range.queue_id, v_bounds[cardinality(v_bounds)], greatest(r_range.size - p_max_partitions, 1000));
@@ -133,5 +143,5 @@ BEGIN
     SELECT c.*
     FROM generate_series(2, cardinality(v_bounds)) i
     CROSS JOIN LATERAL queen._count_range(r_range.queue_id, v_bounds[i - 1], v_bounds[i], p_at) c
-    WHERE c.size > 0 OR c.first_id = '00000000-0000-0000-0000-000000000000';
+    WHERE c.size > 0 OR c.first_id = '00000000-0000-0000-0000-000000000000'; -- the first range always stays
 END $$;

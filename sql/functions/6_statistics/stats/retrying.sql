@@ -11,6 +11,8 @@ BEGIN
     SELECT (SELECT sum(upper(u) - lower(u)) FROM unnest(x.offsets) u)::bigint,
         (SELECT sum(upper(u) - lower(u)) FROM unnest(x.waiting) u)::bigint
     FROM (
+        -- offsets are the retrying messages. waiting is their intersection (*) with those whose time has not come: all above a
+        -- cursor that is in a back-off, and the open messages that are not due.
         SELECT range_agg(s.offsets) AS offsets, range_agg(s.offsets * (
             SELECT coalesce(range_agg(w.offsets), '{}')
             FROM (
@@ -46,16 +48,20 @@ BEGIN
                 sum(y.pending) OVER () / ceil(queen._max_counted_partitions() / 1000.0) AS spacing
             FROM queen._ranked_ranges(p_queue_id, p_group, '{}') y WHERE p_group IS NOT NULL AND y.pending > 0
         ) x
+        -- A point lies in the range if the running sum, in units of the spacing, rounds to another number after it than before it.
         WHERE round(x.up_to_here / x.spacing) > round((x.up_to_here - x.pending) / x.spacing)
     ) r
     CROSS JOIN LATERAL (
         SELECT f.partition_id, count(*) AS retrying, count(*) FILTER (WHERE f.due_at > statement_timestamp()) AS backing_off
         FROM (
+            -- Ordered: a cursor without a live lease whose next message has been tried, or that is in a back-off.
             SELECT k.partition_id, k.retry_at FROM queen.log_consumers k
             WHERE k.partition_id >= r.first_id AND k.partition_id < r.next_id AND k.consumer_group = p_group
               AND (k.lease_expires_at > statement_timestamp()) IS NOT TRUE
               AND (greatest(k.attempt_offset, k.attempt_end) > k.committed OR k.retry_at > statement_timestamp())
             UNION ALL
+            -- Unordered: an open message in a back-off, or a due one that has been tried. While it is leased, due_at is the lease's
+            -- end.
             SELECT m.partition_id, m.due_at FROM queen.log_open_messages m
             WHERE m.partition_id >= r.first_id AND m.partition_id < r.next_id AND m.consumer_group = p_group
               AND CASE WHEN m.due_at > statement_timestamp() THEN m.lease_id IS NULL ELSE m.attempts > 0 OR m.last_error IS NOT NULL END

@@ -10,16 +10,20 @@
 CREATE OR REPLACE FUNCTION queen._roll_up_stats(p_counted boolean, p_at timestamptz) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
+    -- A hash of the namespace and task of every queue. It is stored as the settings of a maintenance position, so the position
+    -- reads as -infinity if the hash has changed.
     v_labels text := (
         SELECT coalesce(bit_xor(hashtextextended(q.namespace, uuid_hash_extended(q.id, 1))), 0) || ' '
             || coalesce(bit_xor(hashtextextended(q.task, uuid_hash_extended(q.id, 2))), 0)
         FROM queen.queues q WHERE q.deleted_at IS NULL);
+    -- Whether to aggregate namespaces and tasks too.
     v_all boolean := p_counted
         OR (SELECT s.scanned_to = '-infinity' FROM queen._maintenance_position('labels', p_queue_id => NULL, p_settings => v_labels) s);
 BEGIN
     IF v_all THEN
         PERFORM queen._store_maintenance_position('labels', p_queue_id => NULL, p_settings => v_labels, p_scanned_to => p_at);
     END IF;
+    -- one has the row of each queue, and member repeats it for each aggregate to which it belongs.
     WITH one AS NOT MATERIALIZED (
         SELECT s.*, q.namespace, q.task
         FROM queen.stats s
@@ -46,6 +50,7 @@ BEGIN
         last_computed_at, outdated)
     SELECT
         m.kind, m.label COLLATE "C", m.tenant,
+        -- child_count is the number of queues of a label, and otherwise that of partitions.
         CASE WHEN m.kind IN ('namespace', 'task') THEN count(m.queue_id) ELSE coalesce(sum(m.child_count), 0) END,
         coalesce(sum(m.total_messages), 0),
         coalesce(sum(m.pending_messages), 0),
@@ -58,13 +63,13 @@ BEGIN
         coalesce(round(avg(m.avg_lag_seconds)), 0),
         coalesce(max(m.max_lag_seconds), 0),
         coalesce(round(percentile_cont(0.5) WITHIN GROUP (ORDER BY m.avg_lag_seconds)), 0),
-        coalesce(round(avg(m.pending_messages)), 0),
-        coalesce(max(m.pending_messages), 0),
+        coalesce(round(avg(m.pending_messages)), 0), -- avg_offset_lag
+        coalesce(max(m.pending_messages), 0), -- max_offset_lag
         coalesce(sum(m.ingested_per_second), 0),
         coalesce(sum(m.processed_per_second), 0),
-        coalesce(sum(m.total_messages), 0),
-        coalesce(sum(m.completed_messages), 0),
-        p_at,
+        coalesce(sum(m.total_messages), 0), -- prev_total_messages, from which the next refresh computes a rate
+        coalesce(sum(m.completed_messages), 0), -- prev_completed_messages
+        p_at, -- prev_snapshot_at
         coalesce(min(m.last_computed_at), p_at),
         bool_or(m.outdated) IS TRUE
     FROM member m
@@ -100,7 +105,8 @@ BEGIN
         prev_snapshot_at = p_at,
         last_computed_at = EXCLUDED.last_computed_at,
         outdated = EXCLUDED.outdated;
+    -- An aggregate that the statement above has not written has no queue left.
     DELETE FROM queen.stats s
-    WHERE (s.stat_type = 'tenant' OR v_all AND s.stat_type IN ('namespace', 'task'))
+    WHERE (s.stat_type = 'tenant' OR (v_all AND s.stat_type IN ('namespace', 'task')))
       AND s.prev_snapshot_at IS DISTINCT FROM p_at;
 END $$;

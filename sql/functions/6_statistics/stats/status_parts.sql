@@ -11,9 +11,11 @@ CREATE OR REPLACE FUNCTION queen._status_points(
     p_queue_ids uuid[]
 ) RETURNS json
 LANGUAGE sql STABLE AS $$
+    -- The width of a bucket.
     WITH wide AS (
         SELECT queen._series_minutes(p_from, p_to) AS minutes
     ),
+    -- The counters of all servers in each bucket. push_difference adds the messages that were pushed through SQL.
     work AS (
         SELECT
             queen._bucket(w.bucket_time, b.minutes) AS at,
@@ -28,12 +30,13 @@ LANGUAGE sql STABLE AS $$
         JOIN queen.worker_metrics w ON w.bucket_time >= queen._bucket(p_from, b.minutes) AND w.bucket_time <= p_to
         GROUP BY 1
     ),
+    -- The samples of the server processes. Despite their names, user_us and system_us are hundredths of a percent.
     machine AS (
         SELECT
             queen._bucket(m."timestamp", b.minutes) AS at,
             avg((m.metrics #>> '{cpu,user_us,avg}')::double precision) / 100 AS cpu_user,
             avg((m.metrics #>> '{cpu,system_us,avg}')::double precision) / 100 AS cpu_sys,
-            avg((m.metrics #>> '{memory,rss_bytes,avg}')::double precision) / 1048576 AS rss,
+            avg((m.metrics #>> '{memory,rss_bytes,avg}')::double precision) / 1048576 AS rss, -- in MiB
             avg((m.metrics #>> '{database,pool_active,avg}')::double precision) AS active,
             avg((m.metrics #>> '{database,pool_idle,avg}')::double precision) AS idle,
             avg((m.metrics #>> '{database,pool_size,avg}')::double precision) AS size
@@ -41,6 +44,7 @@ LANGUAGE sql STABLE AS $$
         JOIN queen.system_metrics m ON m."timestamp" >= queen._bucket(p_from, b.minutes) AND m."timestamp" <= p_to
         GROUP BY 1
     ),
+    -- The counters of the chosen queues. It has no rows if p_queue_ids is NULL.
     picked AS (
         SELECT
             queen._bucket(m.bucket_time, b.minutes) AS at,
@@ -53,6 +57,7 @@ LANGUAGE sql STABLE AS $$
         WHERE m.queue_id = ANY (p_queue_ids)
         GROUP BY 1
     ),
+    -- One row for each bucket, with the traffic of either all servers or the chosen queues.
     point AS (
         SELECT
             at, wide.minutes * 60.0 AS seconds, work.loop_lag, work.max_loop_lag, work.free_slots, work.db_errors,
@@ -141,7 +146,7 @@ LANGUAGE sql VOLATILE AS $$
             sum(w.push_message_count + w.pop_message_count + w.ack_message_count) AS messages
         FROM queen.worker_metrics w
         WHERE w.flushed_at > clock_timestamp() - interval '2 minutes'
-          AND w.bucket_time > statement_timestamp() - interval '4 minutes'
+          AND w.bucket_time > statement_timestamp() - interval '4 minutes' -- bounds the search by bucket
         GROUP BY w.hostname, w.worker_id
     ) s
 $$;

@@ -13,6 +13,7 @@ CREATE OR REPLACE FUNCTION queen._store_group_stats(
 ) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
+    -- group_totals adds up the increases of consumed, so it never falls. In the joins, c is the new row and g the stored one.
     WITH counted AS MATERIALIZED (
         SELECT * FROM unnest(r_groups) u WHERE u.queue_id <> ALL (p_deleted)
     ),
@@ -39,7 +40,7 @@ BEGIN
         -- The first count of an old queue is a baseline, not traffic.
         CASE WHEN s.pushed_total IS NULL THEN 0
             ELSE greatest(c.consumed - coalesce(g.consumed, 0), 0) / queen._seconds_between(s.last_computed_at, p_at)
-        END
+        END AS consumed_per_second
     FROM counted c
     LEFT JOIN queen.stats s ON s.queue_id = c.queue_id
     LEFT JOIN queen.group_stats g ON g.queue_id = c.queue_id AND g.consumer_group = c.consumer_group

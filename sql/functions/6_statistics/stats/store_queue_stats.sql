@@ -2,6 +2,9 @@
  * Counts the due queues and their groups, and stores the counts. The rates of a queue cover the time since its
  * last_computed_at. That time advances without a count as long as the queue is known to be unchanged.
  *
+ * With p_all, every queue is due. updated is the number of queues that were counted, and changed the number of those whose counts
+ * differ from before. A queue is outdated if it has changed but must wait for a later refresh.
+ *
  * Locks:     the caller holds the task's advisory lock; stats rows in queue id order, as in _store_retained_bytes.
  * Isolation: READ COMMITTED.
  * Bounds:    one row per queue, group and range, and the counts of the due queues, which _choose_due_queues limits;
@@ -23,10 +26,13 @@ DECLARE
         SELECT s.prev_snapshot_at FROM queen.stats s WHERE s.stat_type = 'system' AND s.stat_key = 'global');
     v_deleted uuid[];
 BEGIN
+    -- 1. Choose the queues, and count them.
     PERFORM queen._choose_ranged_queues();
     r_plan := queen._choose_due_queues(p_all, p_at);
     IF r_plan.due IS NOT NULL THEN
         SELECT c.queues, c.groups INTO r_counts, r_groups FROM queen._count_due_queues(r_plan.due, p_all, p_at) c;
+        -- A queue that was created since the previous refresh starts from 0 pushes. For an older one, pushed_total is NULL, so that
+        -- its first count is not taken for traffic.
         INSERT INTO queen.stats (stat_type, stat_key, tenant_id, queue_id, pushed_total, last_computed_at)
         SELECT 'queue', q.id::text, q.tenant_id, q.id, CASE WHEN q.created_at > v_previous THEN 0 END, v_previous
         FROM queen.queues q
@@ -34,6 +40,7 @@ BEGIN
         ORDER BY q.id
         ON CONFLICT DO NOTHING;
     END IF;
+    -- 2. Store what depends on the previous counts, while queen.stats still has them.
     v_deleted := ARRAY(
         SELECT s.queue_id FROM queen.stats s
         WHERE s.stat_type = 'queue'
@@ -45,10 +52,12 @@ BEGIN
         PERFORM queen._store_history(r_counts, r_former, r_plan.outdated, v_deleted, v_previous, p_at);
         PERFORM queen._add_stored_pushes(r_counts);
     END IF;
-    -- Lock after counting, so that the locks are held briefly.
+    -- 3. Update queen.stats. Lock after counting, so that the locks are held briefly.
     PERFORM FROM queen.stats s WHERE s.stat_type = 'queue' ORDER BY s.queue_id FOR UPDATE;
     DELETE FROM queen.stats s WHERE s.queue_id = ANY (v_deleted);
     UPDATE queen.stats s SET outdated = true WHERE s.queue_id = ANY (r_plan.outdated) AND NOT s.outdated;
+    -- The unchanged queues only grow older. A queue's row has one age and one backlog, so its average, maximum and median are
+    -- equal.
     UPDATE queen.stats s
     SET avg_lag_seconds = queen._lag_seconds(s.oldest_pending_at, p_at),
         max_lag_seconds = queen._lag_seconds(s.oldest_pending_at, p_at),
@@ -56,6 +65,7 @@ BEGIN
         prev_snapshot_at = p_at,
         last_computed_at = p_at
     WHERE s.stat_type = 'queue' AND NOT s.outdated AND s.queue_id <> ALL (coalesce(r_plan.due, '{}'));
+    -- The counted queues get their new values. child_count is the number of partitions.
     SELECT count(*) INTO changed
     FROM queen.stats s
     JOIN unnest(r_counts) c ON c.queue_id = s.queue_id

@@ -7,6 +7,8 @@ $$;
 /*
  * Returns the steps of task_history that cover the last p_seconds, and the time up to which they have been filled.
  *
+ * step is their length in seconds: the finest resolution that is kept for long enough. since is the start of the first.
+ *
  * Raises:    QN400 for an invalid range.
  */
 CREATE OR REPLACE FUNCTION queen._task_window(p_seconds integer, OUT step integer, OUT since timestamptz, OUT until timestamptz)
@@ -52,7 +54,7 @@ BEGIN
     RETURN (
         SELECT count(DISTINCT (x.partition_id, x."offset"))
         FROM (SELECT * FROM queen.log_cancellations y WHERE y.queue_id = p_queue_id LIMIT 2000) x
-        WHERE x.consumer_group IN ('', p_group)
+        WHERE x.consumer_group IN ('', p_group) -- an empty name cancels for all groups
           AND (SELECT true FROM queen.log_consumers c WHERE c.partition_id = x.partition_id AND c.consumer_group = p_group) IS NULL
           AND x."offset" >= (SELECT p.log_start FROM queen.log_partitions p WHERE p.id = x.partition_id));
 END $$;
@@ -74,20 +76,23 @@ LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN QUERY
     SELECT task_state.id, task_state.name, task_state.consumer_group, task_state.paused, task_state.workers, task_state.running,
+        -- without_worker: jobs wait, no worker reports the task, the group is inactive, and a job is due (or it has no counts yet).
         task_state.pending > 0 AND NOT task_state.paused AND task_state.workers = 0 AND task_state.leases = 0 AND (
             SELECT true FROM queen.group_activity a
             WHERE a.queue_id = task_state.id AND a.consumer_group = task_state.consumer_group
               AND a.last_active_at > now() - interval '2 minutes'
             LIMIT 1) IS NULL AND (SELECT c.due > 0 FROM queen.task_counts c WHERE c.queue_id = task_state.id) IS NOT FALSE,
-        task_state.pending, task_state.lag_seconds * sign(task_state.pending)::integer, task_state.dead_letters,
-        task_state.counted_at
+        task_state.pending,
+        task_state.lag_seconds * sign(task_state.pending)::integer, -- 0 if nothing is pending
+        task_state.dead_letters, task_state.counted_at
     FROM (
         SELECT live.id, live.name, task.consumer_group,
-            live.paused_at IS NOT NULL OR live.has_controls AND (
-                SELECT c.paused_at FROM queen._controls(live.id, task.consumer_group) c) IS NOT NULL AS paused,
+            live.paused_at IS NOT NULL OR (live.has_controls AND (
+                SELECT c.paused_at FROM queen._controls(live.id, task.consumer_group) c) IS NOT NULL) AS paused,
             coalesce(reports.workers, 0) AS workers, coalesce(reports.running, 0) AS running,
             coalesce(group_counts.leases, 0) AS leases,
-            -- A group that is new or deleted has no stored counts.
+            -- A group that is new or deleted has no stored counts, so all messages are pending. For a small task without a
+            -- worker, the canceled jobs are subtracted, because no pop passes them.
             greatest(coalesce(group_counts.lag, stats.total_messages) - CASE WHEN reports.workers IS NULL
                 AND coalesce(group_counts.lag, stats.total_messages) BETWEEN 1 AND 1000
                 THEN queen._count_canceled(live.id, task.consumer_group) ELSE 0 END, 0) AS pending,

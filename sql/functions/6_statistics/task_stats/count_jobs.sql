@@ -4,6 +4,13 @@
  * A job is due when it is stored, or when its back-off or postponement ends. The jobs behind a running one of the same key
  * are as late as that one was at its start, so a long job delays nothing, but a key whose jobs arrive too fast does.
  *
+ * README.md defines the counts. The statement has three parts for each partition: part is its head and the group's cursor, jobs
+ * counts its jobs by state, and marks counts the cancellations and expiries above the cursor. The jobs there are not examined one
+ * by one, so jobs counts them as pending, and the select list moves those of marks to their real state.
+ *
+ * A row of log_cancellations cancels a job for one group, or for all if its consumer_group is empty. A row with expires_at is an
+ * expiry instead. A deferred cancellation counts as running, because the job is still canceling.
+ *
  * Bounds:    a few lookups for each partition, its open messages, and 10,000 of its cancellations and expiries.
  */
 CREATE OR REPLACE FUNCTION queen._count_unfinished_in(p_queue_id uuid, p_group text, r_heads queen.partition_head[], p_at timestamptz)
@@ -43,6 +50,7 @@ BEGIN
             SELECT k AS cursor, k.committed, k.next_due FROM queen.log_consumers k
             WHERE k.partition_id = h.id AND k.consumer_group = p_group OFFSET 0
         ) c ON true
+        -- It has messages, and the cursor is missing, is before the head or may have open messages (next_due).
         WHERE h.head_offset >= h.log_start AND (c.committed >= h.head_offset AND c.next_due IS NULL) IS NOT TRUE
         OFFSET 0
     ) part
@@ -50,7 +58,7 @@ BEGIN
     CROSS JOIN LATERAL (
         SELECT coalesce(sum(job.behind + job.jobs * (job.state = 'pending')::integer), 0) AS pending,
             sum(job.behind + job.jobs * (job.state = 'pending')::integer)
-                FILTER (WHERE (job.at <= (part.cursor).committed) IS NOT TRUE) AS above_cursor,
+                FILTER (WHERE (job.at <= (part.cursor).committed) IS NOT TRUE) AS above_cursor, -- also if there is no cursor
             count(*) FILTER (WHERE job.state = 'canceled') AS canceled,
             count(*) FILTER (WHERE job.state = 'expired') AS expired,
             sum(job.jobs) FILTER (WHERE job.state = 'running') AS running,
@@ -58,10 +66,13 @@ BEGIN
             coalesce(sum(job.jobs) FILTER (WHERE job.state = 'postponed'), 0) AS postponed,
             sum(job.jobs + job.behind) FILTER (WHERE job.error IS NOT NULL) AS failing,
             sum(greatest(job.failures, 1)) FILTER (WHERE job.error IS NOT NULL) AS failures,
-            sum(job.jobs + job.behind) FILTER (WHERE job.timed_out
-                OR job.state <> 'postponed' AND job.attempts - job.failures >= c_many_attempts
-                OR job.behind > 0 AND (job.state IN ('running', 'retrying') AND job.failures >= c_many_attempts
-                    OR job.stalled_since < v_hung_before)) AS stuck,
+            sum(job.jobs + job.behind) FILTER (WHERE
+                job.timed_out -- the handler still runs after its timeout
+                -- Many attempts have ended without reporting a failure, as when leases expire.
+                OR (job.state <> 'postponed' AND job.attempts - job.failures >= c_many_attempts)
+                -- Other jobs wait behind one that keeps failing, or whose lease has made no progress for an hour.
+                OR (job.behind > 0 AND ((job.state IN ('running', 'retrying') AND job.failures >= c_many_attempts)
+                    OR job.stalled_since < v_hung_before))) AS stuck,
             count(*) FILTER (WHERE job.timed_out OR job.stalled_since < v_hung_before) AS hung,
             sum(job.behind + job.jobs * (job.state <> 'running')::integer) FILTER (WHERE job.ready_at <= p_at) AS due,
             min(job.ready_at) AS due_at,
@@ -69,12 +80,15 @@ BEGIN
         FROM (
             SELECT unfinished.at, unfinished.jobs, unfinished.behind, coalesce(marked.state, unfinished.state) AS state,
                 unfinished.error, unfinished.failures, unfinished.attempts, unfinished.timed_out, unfinished.stalled_since,
+                -- When the job became or becomes due; NULL if the row has no job that waits.
                 CASE
                     WHEN unfinished.at <= (part.cursor).committed -- an open message
                     THEN CASE WHEN unfinished.state <> 'running' AND marked.state IS NULL THEN unfinished.due_at END
-                    WHEN unfinished.state <> 'running' OR unfinished.behind > 0 AND unfinished.attempts <= 1
+                    -- The next job of the cursor if it waits, or else the jobs behind it during its first attempt.
+                    WHEN unfinished.state <> 'running' OR (unfinished.behind > 0 AND unfinished.attempts <= 1)
                     THEN (
                         SELECT CASE WHEN unfinished.state = 'running'
+                            -- Adding the time for which the job has run keeps the delay as it was at its start.
                             THEN deliverable.at + (p_at - queen._clamp_time((part.cursor).lease_acquired_at))
                             ELSE greatest(deliverable.at, unfinished.due_at) END
                         FROM (
@@ -90,7 +104,7 @@ BEGIN
                     THEN 'running' -- as in the lists
                     WHEN v_has_cancellations AND unfinished.state = 'pending' AND unfinished.at <= (part.cursor).committed
                     THEN (
-                        SELECT min(CASE WHEN k.consumer_group IN ('', p_group) THEN 'canceled'
+                        SELECT min(CASE WHEN k.consumer_group IN ('', p_group) THEN 'canceled' -- min prefers canceled
                             WHEN k.expires_at <= p_at THEN 'expired' END)
                         FROM queen.log_cancellations k WHERE k.partition_id = (part.head).id AND k."offset" = unfinished.at)
                     END
@@ -111,7 +125,7 @@ BEGIN
             SELECT y.*, (y."offset" <= greatest((part.cursor).committed, (part.cursor).attempt_end)) IS NOT TRUE AS is_unstarted
             FROM queen.log_cancellations y
             WHERE v_has_cancellations AND jobs.above_cursor > 0 AND y.partition_id = (part.head).id
-              AND y."offset" > (part.head).head_offset - jobs.above_cursor::bigint
+              AND y."offset" > (part.head).head_offset - jobs.above_cursor::bigint -- they are the partition's last jobs
             LIMIT 10000
         ) k
     ) marks;
@@ -128,7 +142,8 @@ RETURNS queen._job_counts
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     SELECT coalesce(sum(runs.jobs), 0),
-        coalesce(sum(runs.jobs) FILTER (WHERE queen._job_word(runs.state) = 'canceled'), 0), count(*) > p_limit
+        coalesce(sum(runs.jobs) FILTER (WHERE queen._job_word(runs.state) = 'canceled'), 0),
+        count(*) > p_limit
     INTO r_counts.uncompleted, r_counts.uncompleted_canceled, r_counts.has_more_uncompleted
     FROM (
         -- An outcome covers a run of offsets, of which retention may have deleted the first ones and those in gaps.
@@ -193,6 +208,7 @@ BEGIN
         ORDER BY k.place
     LOOP
         r_counts := jsonb_populate_record(NULL::queen._job_counts, r_range.jobs);
+        -- Count again if the stored counts are missing or of another group, are out of date, or were cut short by the limit.
         IF r_counts.consumer_group IS DISTINCT FROM p_group OR r_counts.changes_at <= p_at OR r_counts.has_more_unfinished THEN
             r_heads := ARRAY(
                 SELECT h FROM queen._range_partitions(p_queue_id, r_range.first_id, r_range.next_id) h

@@ -14,6 +14,8 @@ DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
 BEGIN
     RETURN (
+        -- The size of a task estimates the cost of a count in partitions: ten jobs cost as much as one, and the task itself five.
+        -- The smallest tasks are counted now, as long as their sizes add up to at most c_max_partitions.
         WITH task AS MATERIALIZED (
             SELECT d.queue, d.queue_id, d.consumer_group, s.dead_letter_messages, s.last_computed_at,
                 sum(z.size) OVER (ORDER BY z.size, d.queue) <= c_max_partitions AS is_small
@@ -26,6 +28,8 @@ BEGIN
                 SELECT FROM task t, LATERAL (SELECT FROM queen.log_timers x WHERE x.tenant_id = v_tenant AND x.queue = t.queue OFFSET 0) y
                 LIMIT c_max_timers) z
         ), counted AS (
+            -- n.counts is the fresh count, or NULL to use the stored one. In both, retrying includes postponed, which is subtracted
+            -- below.
             SELECT CASE WHEN n.counts IS NULL THEN t.last_computed_at END AS at, coalesce(n.counts, (
                 SELECT to_jsonb(c) || jsonb_build_object('retrying', c.retrying + c.postponed, 'dead_letter', t.dead_letter_messages, 'partial', c.approximate)
                 FROM queen.task_counts c WHERE c.queue_id = t.queue_id), '{"partial": true}') AS counts

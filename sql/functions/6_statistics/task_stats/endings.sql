@@ -1,9 +1,17 @@
 -- A job that is canceled or has expired has ended, but it gets its outcome only when a pop passes it. Without a worker or
 -- during a pause, that can be days later. The refresh therefore counts such jobs as soon as it finds them, and keeps their
 -- number in task_endings, so that their outcomes do not count again.
+--
+-- task_endings has a row for each task and ending, which is canceled or expired:
+--
+--   passed         the jobs whose outcomes this refresh has seen
+--   unpassed       the jobs without an outcome that the previous count found
+--   counted_early  the jobs that are already in task_history, and whose outcomes must therefore not be added
 
 /*
  * Records the jobs of a task that retention is about to delete although they are waiting. A leased one can still complete.
+ *
+ * r_cuts has an element for each partition: retention deletes from its first_offset to before its boundary.
  *
  * Bounds:    the open messages, cancellations, dead letters and outcomes of each cut that has unread messages.
  */
@@ -30,6 +38,7 @@ LANGUAGE sql STABLE AS $$
     FROM (
         SELECT o.partition_id, o.consumer_group, array_agg(o) AS outcomes, array_agg(r.ended_at) AS times
         FROM unnest(r_rows) r, unnest(r.outcomes) o
+        -- The first outcome decides for its row.
         WHERE r.outcomes[1].state = ANY (p_states)
         GROUP BY o.partition_id, o.consumer_group
     ) g
@@ -60,6 +69,8 @@ BEGIN
         SELECT (u.outcome).*, u.ended_at FROM (SELECT unnest(batch.outcomes) AS outcome, unnest(batch.times) AS ended_at) u
     ) outcome
     CROSS JOIN LATERAL (
+        -- An outcome covers a run of offsets, and does not tell expired jobs from canceled ones. A job has expired if its time had
+        -- come, it had no attempt (attempts describes only the first job of the run), and nobody canceled it.
         SELECT count(*) AS jobs FROM queen.log_cancellations k
         WHERE k.partition_id = batch.partition_id AND k."offset" BETWEEN outcome.first_offset AND outcome.last_offset
           AND k.expires_at <= outcome.ended_at
@@ -67,6 +78,7 @@ BEGIN
           AND NOT queen._is_canceled(batch.partition_id, outcome.consumer_group, k."offset")) expired
     CROSS JOIN LATERAL (VALUES
         ('expired', expired.jobs),
+        -- The rest of the run, without the offsets that retention had already deleted.
         ('canceled', outcome.last_offset - outcome.first_offset + 1 - expired.jobs - CASE
             WHEN (parent.part).last_gap IS NULL THEN 0
             ELSE queen._count_offsets(queen._gaps(parent.part, outcome.first_offset, outcome.last_offset)) END)
@@ -90,17 +102,22 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_new queen.ended_attempts[];
 BEGIN
+    -- The ended jobs without an outcome, in the tasks that this refresh has counted exactly.
     WITH found AS MATERIALIZED (
         SELECT c.queue_id, n.ending, n.unpassed
         FROM queen.task_counts c, LATERAL (VALUES ('canceled', c.unpassed_canceled), ('expired', c.unpassed_expired)) n (ending, unpassed)
         WHERE NOT c.approximate AND (n.unpassed > 0 OR c.queue_id IN (SELECT e.queue_id FROM queen.task_endings e))
           AND (SELECT s.counted_at FROM queen.stats s WHERE s.queue_id = c.queue_id) = p_at
     ), settled AS MATERIALIZED (
+        -- early are the jobs that were counted before and still lack an outcome. jobs are the new ones: the outcomes beyond those
+        -- counted early, and the jobs found beyond early. If 10 were counted early, 4 have been passed and 9 are found, early is 6
+        -- and jobs is 0 + 3.
         SELECT queue_id, ending, coalesce(f.unpassed, e.unpassed) AS unpassed, greatest(r.early, f.unpassed) AS counted_early,
             greatest(e.passed - e.counted_early, 0) + greatest(f.unpassed - r.early, 0) AS jobs
         FROM queen.task_endings e FULL JOIN found f USING (queue_id, ending)
         CROSS JOIN LATERAL (SELECT least(greatest(e.counted_early - e.passed, 0), e.unpassed)) r (early)
     ), kept AS MATERIALIZED (
+        -- A row is needed only while its task exists and has jobs that were counted early.
         SELECT * FROM settled s WHERE s.counted_early > 0 AND (SELECT true FROM queen.task_counts c WHERE c.queue_id = s.queue_id)
     ), stored AS (
         INSERT INTO queen.task_endings AS e (queue_id, ending, unpassed, counted_early)

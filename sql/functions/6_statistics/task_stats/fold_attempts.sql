@@ -26,6 +26,7 @@ BEGIN
         )
         SELECT array_agg(t.attempts), max(t.ended_at) INTO r_rows, v_from FROM taken t;
         EXIT WHEN r_rows IS NULL;
+        -- The event changed, which a cancellation or a retry records, only asks for a new count of the task.
         v_changed := ARRAY(SELECT DISTINCT r.queue_id FROM unnest(r_rows) r WHERE r.event = 'changed');
         UPDATE queen.task_counts c SET changes_at = p_at WHERE c.queue_id = ANY (v_changed);
         UPDATE queen.counted_ranges c SET jobs = NULL WHERE c.queue_id = ANY (v_changed) AND NOT c.finished AND c.jobs IS NOT NULL;
@@ -39,6 +40,8 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._add_task_history(r_rows queen.ended_attempts[], p_at timestamptz) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
+    -- summed has the measurements, each with the last completion of its task or function. bucket repeats each for its subjects and
+    -- steps, and the INSERT turns the kinds into columns.
     WITH summed AS (
         SELECT m.*, max(m.ended_at) FILTER (WHERE m.kind = 'completed') OVER (PARTITION BY m.queue_id, m.name) AS completed_at
         FROM queen._measure_attempts(r_rows, p_at) m
@@ -49,18 +52,22 @@ BEGIN
             sum(summed.jobs) FILTER (WHERE failure.is_since) AS failed_since,
             sum(summed.attempts) FILTER (WHERE failure.is_since) AS attempts_since
         FROM summed
+        -- A measurement without a name belongs to its task and its tenant, and one with a name to that function.
         CROSS JOIN LATERAL unnest(CASE WHEN summed.name IS NULL THEN ARRAY[summed.queue_id, summed.tenant_id]
             ELSE ARRAY[queen._function_id(summed.queue_id, summed.name)] END) subject (subject_id)
         CROSS JOIN LATERAL (
+            -- A step at each resolution, and the row of totals, which a tenant does not have.
             SELECT r.step_seconds, b.at AS step_at, b.at + (r.kept_seconds + r.step_seconds) * interval '1 s' AS expires_at,
                 NULL::uuid AS queue_id, NULL AS name
             FROM queen._history_resolutions() r, date_bin(r.step_seconds * interval '1 s', summed.step_at, 'epoch') b (at)
             UNION ALL
             -- The totals start again after a month without a job. Prometheus takes that for a restart.
-            SELECT queen._totals_step(), 'epoch', date_bin('1 day', p_at, 'epoch') + interval '744 hours',
-                CASE WHEN summed.name IS NOT NULL THEN summed.queue_id END, summed.name
+            SELECT queen._totals_step() AS step_seconds, 'epoch' AS step_at,
+                date_bin('1 day', p_at, 'epoch') + interval '744 hours' AS expires_at, -- 31 days
+                CASE WHEN summed.name IS NOT NULL THEN summed.queue_id END AS queue_id, summed.name
             WHERE subject.subject_id <> summed.tenant_id
         ) step
+        -- The totals also count the jobs that have failed for good since the last completion.
         CROSS JOIN LATERAL (SELECT step.step_seconds = queen._totals_step() AND summed.kind = 'dead_letter'
             AND (summed.ended_at <= summed.completed_at) IS NOT TRUE) failure (is_since)
         GROUP BY 1, 2, 3, 4, 5, 6, 7, 8
@@ -85,6 +92,7 @@ BEGIN
     SET expires_at = excluded.expires_at, completed = h.completed + excluded.completed, retried = h.retried + excluded.retried,
         failed = h.failed + excluded.failed, canceled = h.canceled + excluded.canceled, expired = h.expired + excluded.expired,
         deleted = h.deleted + excluded.deleted, completed_at = coalesce(excluded.completed_at, h.completed_at),
+        -- A completion starts these two counts again.
         failed_since = excluded.failed_since + CASE WHEN excluded.completed = 0 THEN h.failed_since ELSE 0 END,
         attempts_since = excluded.attempts_since + CASE WHEN excluded.completed = 0 THEN h.attempts_since ELSE 0 END,
         wait_seconds = h.wait_seconds + excluded.wait_seconds,

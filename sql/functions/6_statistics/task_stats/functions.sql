@@ -22,7 +22,7 @@ BEGIN
         SELECT jsonb_object_agg(n.at, n.name)
         FROM (SELECT p.at, queen._django_task(p.payload) AS name FROM queen._job_payloads(p_partition_id, 0, p_group => NULL,
             p_state => NULL, p_offsets => p_offsets) p OFFSET 0) n
-        WHERE n.name COLLATE "C" ~ '^[^-@/: .]+([.][^-@/: .]+)+$');
+        WHERE n.name COLLATE "C" ~ '^[^-@/: .]+([.][^-@/: .]+)+$'); -- such as shop.tasks.send_email
 END $$;
 
 -- Returns the subject_id of a function in task_history.
@@ -42,6 +42,7 @@ BEGIN
                 count(*) FILTER (WHERE j.state = 'running') AS running, count(*) FILTER (WHERE j.state = 'retrying') AS retrying,
                 count(*) FILTER (WHERE j.state = 'postponed') AS postponed, count(*) FILTER (WHERE failed) AS failing,
                 coalesce(sum(greatest(j.failures, 1)) FILTER (WHERE failed), 0) AS failures, sum(count(*)) OVER () >= 1000 AS approximate
+            -- Two samples: one of the jobs that wait after a failure, and one of the others.
             FROM unnest('{t,f}'::boolean[]) failed, queen._sample_jobs(p_queue_id, p_group, failed, 1000, p_now) j
             WHERE j.function_name IS NOT NULL
             GROUP BY j.function_name

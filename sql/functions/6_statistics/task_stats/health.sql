@@ -1,7 +1,7 @@
 /*
  * Defines the health of a task, from its counts at time p_at. The console, the command line, the doctor, the metrics and
  * the alerts all show this value. The first state that applies is returned. affected is 0 unless the state is a problem,
- * and ranks the problems.
+ * and ranks the problems. README.md has the rules in words, and defines the columns of r_counts.
  *
  * To add a state, add a row here, to the table in docs/reference/counts.md and to the test task_health.sql.
  *
@@ -13,7 +13,7 @@ RETURNS queen._health
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     c_late_seconds CONSTANT integer := 300;
-    c_number CONSTANT text := 'FM9,999,999,999,990';
+    c_number CONSTANT text := 'FM9,999,999,999,990'; -- formats 12345 as 12,345
     v_unfinished bigint := queen._sum_unfinished(r_counts);
     v_failing bigint := queen._failing_jobs(r_counts.queue_id, r_counts.queue_id, r_counts);
     r_lost record := queen._expiring_jobs(r_counts.queue_id);
@@ -24,9 +24,11 @@ DECLARE
     v_held_keys text;
     r_health queen._health;
 BEGIN
+    -- A check that names the queue in deadlocked_queue_id is of a job that cannot go on. The two kinds are rows 5 and 6 below.
     SELECT count(*) FILTER (WHERE k.name = ''), count(*) FILTER (WHERE k.name = 'on_cancel') INTO v_deadlocked, v_dead_hooks
     FROM queen.job_checks k WHERE k.deadlocked_queue_id = r_counts.queue_id;
     r_health.delay_seconds := queen._lag_seconds(r_counts.due_at, p_at);
+    -- One function (a Django task that shares the queue) can be failing although the queue as a whole is not.
     IF v_failing = 0 THEN
         SELECT coalesce(sum(queen._failing_jobs(r_counts.queue_id, f.subject_id, f.counts)), 0) INTO v_failing
         FROM queen._task_functions(r_counts.queue_id, r_counts.functions) f;
@@ -35,11 +37,13 @@ BEGIN
         v_is_limited := CASE WHEN r_counts.due_at <= p_at
             THEN queen._restriction(r_counts.queue_id, r_counts.consumer_group) = 'limited' END;
         v_held_until := queen._group_held_until(r_counts.queue_id, r_counts.consumer_group);
+        -- The count stops at 1,000.
         SELECT CASE held.keys WHEN 1 THEN '1 key is' WHEN 1000 THEN 'at least 1,000 keys are' ELSE held.keys || ' keys are' END || ' on hold'
         INTO v_held_keys
         FROM queen._count_held_partitions(r_counts.queue_id, r_counts.consumer_group, clock_timestamp()) held (keys)
         WHERE held.keys > 0;
     END IF;
+    -- In a reason, %s becomes "1 job is" or "2 jobs are".
     SELECT s.state, s.affected,
         format(s.reason, to_char(s.affected, c_number) || CASE s.affected WHEN 1 THEN ' job is' ELSE ' jobs are' END)
     INTO r_health.state, r_health.affected, r_health.reason
@@ -81,6 +85,8 @@ END $$;
  * waits for its retry, and for five minutes after it has failed for good, unless its dead letter has been dealt with.
  * The rules for the last minute and for failures in a row notice an outage that earlier completions would still outweigh.
  *
+ * p_subject_id identifies the rows in task_history: it is the queue's id for a task, or _function_id for a function.
+ *
  * Bounds:    30 steps of task_history, and 1,000 entries of an index of dead letters.
  */
 CREATE OR REPLACE FUNCTION queen._failing_jobs(p_queue_id uuid, p_subject_id uuid, r_counts queen.task_counts) RETURNS bigint
@@ -98,14 +104,18 @@ BEGIN
     FROM (
         SELECT x.*, x.step_at > statement_timestamp() - interval '1 minute' AS is_last_minute FROM queen.task_history x
         WHERE x.subject_id = p_subject_id AND x.step_seconds = 10 AND x.step_at > statement_timestamp() - interval '5 minutes') h;
+    -- Dead letters that have been redriven or deleted no longer count. If the queue keeps none, the subquery is NULL and least
+    -- ignores it.
     IF r_recent.failed > 0 THEN
         r_recent.failed := least(r_recent.failed, (
             SELECT s.dead_letter_messages FROM queen.stats s, queen.queues q
             WHERE s.queue_id = p_queue_id AND q.id = p_queue_id AND queen._keeps_dead_letters(q)));
     END IF;
     v_jobs := coalesce(r_counts.failing, 0) + greatest(r_recent.failed, v_in_a_row);
-    RETURN CASE WHEN r_recent.is_outage OR v_in_a_row >= c_min_failures
-        OR (coalesce(r_counts.failures, 0) + r_recent.failed >= c_min_failures OR v_in_a_row > 0) AND v_jobs > r_recent.completed
+    RETURN CASE WHEN r_recent.is_outage -- ten failed attempts in the last minute, and ten for each completion
+        OR v_in_a_row >= c_min_failures
+        -- Weaker evidence counts only if the affected jobs outnumber the recent completions.
+        OR ((coalesce(r_counts.failures, 0) + r_recent.failed >= c_min_failures OR v_in_a_row > 0) AND v_jobs > r_recent.completed)
         THEN v_jobs ELSE 0 END;
 END $$;
 
@@ -127,6 +137,7 @@ BEGIN
     IF NOT FOUND THEN
         RETURN 0;
     END IF;
+    -- Count the dead letters since the last completion that are still there. For a queue that keeps none, least ignores the NULL.
     RETURN least(r_totals.failed_since, (
         -- If the count has reached its limit, the queue's stored number of dead letters replaces it.
         SELECT coalesce(nullif(n.letters, 1000), (SELECT s.dead_letter_messages FROM queen.stats s WHERE s.queue_id = q.id))
@@ -152,6 +163,7 @@ BEGIN
     WHERE h.subject_id = p_queue_id AND h.step_seconds = queen._totals_step() AND h.expired + h.deleted > 0;
     IF FOUND THEN
         SELECT sum(h.expired), sum(h.deleted) INTO expired, deleted
+        -- The two rules, each with the resolution of the history that it reads, in seconds. If both apply, the larger count wins.
         FROM (VALUES
             (10, statement_timestamp() - interval '5 minutes', 5),
             (900, greatest(v_completed_at, statement_timestamp() - interval '1 day'), 3)

@@ -1,6 +1,7 @@
 -- A histogram of durations is a JSON object with the count of each bucket that is not empty. Bucket n holds what is above
 -- element n of _duration_bounds, up to the next. With ten buckets for each power of ten, a percentile is off by at most 28%.
 
+-- Returns the bounds in seconds: 0.001, 0.00125, 0.0016 and so on, up to 800,000.
 CREATE OR REPLACE FUNCTION queen._duration_bounds() RETURNS double precision[]
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT array_agg((m * 10.0 ^ e)::double precision ORDER BY e, m)
@@ -13,6 +14,7 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT width_bucket(p_seconds - 0.0000001::double precision, queen._duration_bounds())
 $$;
 
+-- Adds histograms bucket by bucket.
 CREATE OR REPLACE FUNCTION queen._add_histograms(p_histograms jsonb[]) RETURNS jsonb
 LANGUAGE plpgsql IMMUTABLE PARALLEL SAFE AS $$
 BEGIN

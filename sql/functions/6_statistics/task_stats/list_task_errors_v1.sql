@@ -14,6 +14,7 @@ DECLARE
 BEGIN
     RETURN (
         WITH cause AS (
+            -- For each cause and function, the job that failed last and the number of jobs.
             SELECT DISTINCT ON (j.signature, j.function_name) j.*, count(*) OVER (PARTITION BY j.signature, j.function_name) AS jobs
             FROM (
                 SELECT x.*, queen._dead_letter_cause(x.error) AS signature

@@ -9,6 +9,7 @@ CREATE OR REPLACE FUNCTION queen.list_task_health_v1(p_max_rows integer DEFAULT 
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
+    -- NULL stands for all tenants. The default tenant, whose id ends in 1, sees them all.
     v_tenant uuid := CASE WHEN NOT queen._sees_all_tenants() THEN nullif(queen._current_tenant(), '00000000-0000-0000-0000-000000000001') END;
     v_lags jsonb := queen._other_groups_lags(v_tenant);
 BEGIN

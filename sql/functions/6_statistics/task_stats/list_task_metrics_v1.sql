@@ -19,6 +19,7 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
             coalesce(sum(h.failed), 0)::bigint AS failed, array_agg(h.waits) AS waits, array_agg(h.runs) AS runs,
             coalesce(sum(h.wait_seconds), 0) AS wait_seconds, coalesce(sum(h.run_seconds), 0) AS run_seconds,
             count(*) OVER () AS series
+        -- NULL stands for all tenants. The default tenant, whose id ends in 1, sees them all.
         FROM queen._task_states(CASE WHEN NOT queen._sees_all_tenants()
             THEN nullif(queen._current_tenant(), '00000000-0000-0000-0000-000000000001') END) s
         LEFT JOIN LATERAL (SELECT * FROM queen.task_history x

@@ -23,6 +23,8 @@ DECLARE
 BEGIN
     RETURN (
         WITH matching AS MATERIALIZED (
+            -- Pages are in ascending order of rank, so counts are negated. A factor of 10^15 or 10^9 puts two sort keys into one
+            -- number.
             SELECT t.*, CASE p_sort
                 WHEN 'pending' THEN -t.pending - t.without_worker::integer * 1000000000000000
                 WHEN 'health' THEN -least((t.health).affected, 999999999) * 1000000000 - least(t.pending, 999999999)

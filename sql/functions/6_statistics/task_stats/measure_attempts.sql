@@ -6,6 +6,16 @@
  * or in an ordered queue when the job before it ended, if that is later. There the jobs of a run share its time
  * equally, unless one has replaced the others. In an unordered queue they have run side by side.
  *
+ * The parts of the statement are:
+ *
+ *   source         the outcomes of each partition
+ *   run            one row for each outcome, which covers a run of offsets; shares is the number of jobs that divide its time,
+ *                  and names has the function of each job if Django tasks share the queue
+ *   attempt        each run with its duration for each job, and again for each job that has a function
+ *   first_attempt  the runs with jobs in their first attempt, which are those from the offset first_new on
+ *   event          the jobs that have ended without an outcome
+ *   measure        a row for each kind of measurement, with its number of jobs and the seconds of each
+ *
  * Locks:     the caller holds the advisory lock of the statistics refresh; the postponements of the jobs, which it
  *            deletes.
  * Bounds:    one lookup for each partition, and two for each job; the payloads of queues that have functions.
@@ -56,21 +66,27 @@ BEGIN
         WHERE a.began_at IS NOT NULL AND (a.attempts = 1 OR a.replaced_by IS NULL)
     ), event AS MATERIALIZED (
         SELECT r.queue_id, q.tenant_id, r.event, r.jobs, r.ended_at
+        -- records_completions means that a task has defined the queue.
         FROM unnest(r_rows) r CROSS JOIN LATERAL (SELECT x.tenant_id FROM queen.queues x WHERE x.id = r.queue_id AND x.records_completions OFFSET 0) q
         WHERE r.jobs > 0
     ), measure AS (
+        -- How the attempts ended.
         SELECT a.queue_id, a.tenant_id, a.name, a.step_at, a.state AS kind, CASE a.state WHEN 'retrying' THEN 1 ELSE a.jobs END AS jobs,
             0::double precision AS seconds, a.attempts::bigint, a.ended_at
         FROM attempt a
         UNION ALL
-        SELECT a.queue_id, a.tenant_id, a.name, a.step_at, 'run', CASE WHEN a.replaced_by IS NULL THEN a.jobs ELSE 1 END, a.seconds, 0, NULL
+        -- The running time of completed jobs. Of those that one has replaced, only that one has run.
+        SELECT a.queue_id, a.tenant_id, a.name, a.step_at, 'run' AS kind, CASE WHEN a.replaced_by IS NULL THEN a.jobs ELSE 1 END AS jobs,
+            a.seconds, 0 AS attempts, NULL AS ended_at
         FROM attempt a
         WHERE a.state = 'completed' AND a.began_at IS NOT NULL
         UNION ALL
-        SELECT a.queue_id, a.tenant_id, a.name, a.step_at, 'wait', upper(w.offsets) - lower(w.offsets) - CASE WHEN a.postponements IS NULL THEN 0 ELSE (
+        -- The wait since the push, for each segment of the run. It subtracts the postponed jobs, which the next branch measures.
+        SELECT a.queue_id, a.tenant_id, a.name, a.step_at, 'wait' AS kind,
+            upper(w.offsets) - lower(w.offsets) - CASE WHEN a.postponements IS NULL THEN 0 ELSE (
                 SELECT coalesce(sum(greatest(least(p.last_offset + 1, upper(w.offsets)) - greatest(p.first_offset, lower(w.offsets)), 0)), 0)::bigint
-                FROM unnest(a.postponements) p) END,
-            greatest(date_part('epoch', a.began_at - s.created_at - a.delay), 0), 0, NULL
+                FROM unnest(a.postponements) p) END AS jobs,
+            greatest(date_part('epoch', a.began_at - s.created_at - a.delay), 0) AS seconds, 0 AS attempts, NULL AS ended_at
         FROM first_attempt a
         CROSS JOIN LATERAL (
             SELECT x.base_offset, x.end_offset, x.created_at FROM queen.log_segments x
@@ -80,12 +96,15 @@ BEGIN
         CROSS JOIN LATERAL (SELECT int8range(greatest(s.base_offset, a.first_new), least(s.end_offset, a.last_offset), '[]')) w (offsets)
         WHERE s.end_offset >= a.first_new
         UNION ALL
-        SELECT a.queue_id, a.tenant_id, a.name, a.step_at, 'wait', least(p.last_offset, a.last_offset) - greatest(p.first_offset, a.first_new) + 1,
-            greatest(date_part('epoch', a.began_at - p.due_at), 0), 0, NULL
+        -- The wait of postponed jobs since the end of their postponement.
+        SELECT a.queue_id, a.tenant_id, a.name, a.step_at, 'wait' AS kind,
+            least(p.last_offset, a.last_offset) - greatest(p.first_offset, a.first_new) + 1 AS jobs,
+            greatest(date_part('epoch', a.began_at - p.due_at), 0) AS seconds, 0 AS attempts, NULL AS ended_at
         FROM first_attempt a, unnest(a.postponements) p
         WHERE a.postponements IS NOT NULL
         UNION ALL
-        SELECT v.queue_id, v.tenant_id, NULL, date_bin('10 s', least(v.ended_at, p_at), 'epoch'), v.event, v.jobs, 0, v.jobs, v.ended_at
+        SELECT v.queue_id, v.tenant_id, NULL AS name, date_bin('10 s', least(v.ended_at, p_at), 'epoch') AS step_at, v.event AS kind,
+            v.jobs, 0 AS seconds, v.jobs AS attempts, v.ended_at
         FROM event v
     )
     SELECT m.queue_id, m.tenant_id, m.name, m.step_at, m.kind, queen._duration_bucket(m.seconds), sum(m.jobs), sum(m.jobs * m.seconds),

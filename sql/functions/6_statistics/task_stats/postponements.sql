@@ -5,6 +5,7 @@
 CREATE OR REPLACE FUNCTION queen._store_postponements(r_rows queen.ended_attempts[]) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
+    -- In an outcome with the state postponed, started_at holds the time at which the job is due again.
     INSERT INTO queen.task_postponements (partition_id, first_offset, last_offset, due_at)
     SELECT DISTINCT ON (t.partition_id, (u.o).first_offset) t.partition_id, (u.o).first_offset, (u.o).last_offset, (u.o).started_at
     FROM queen._task_outcomes(r_rows, '{postponed}') t

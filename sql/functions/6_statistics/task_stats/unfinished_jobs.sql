@@ -1,7 +1,8 @@
 /*
- * Returns the unfinished jobs of a partition: a row for each open message, and one for the next job above the cursor, which
- * can be NULL. That row stands for several jobs if a conflated delivery covers them, and behind counts the later ones.
- * state is pending, running, retrying or postponed, and only a retrying job has an error. The function is inlined.
+ * Returns the unfinished jobs of a partition: a row for each open message, and one for the next job above the cursor.
+ * r_cursor is NULL if the group has none. That row stands for several jobs if a conflated delivery covers them, and behind
+ * counts the later ones. at is the offset. state is pending, running, retrying or postponed, and only a retrying job has an
+ * error. The function is inlined.
  *
  * Bounds:    the open messages of the cursor, and in a compacted partition the segments above it.
  */
@@ -20,13 +21,15 @@ LANGUAGE sql STABLE AS $$
         WHERE r_cursor.next_due IS NOT NULL AND m.partition_id = r_head.id AND m.consumer_group = r_cursor.consumer_group
           AND m."offset" >= r_head.log_start
         UNION ALL
+        -- _owed counts the messages after an offset. tried.last is the last offset that this row stands for.
         SELECT next_job.at,
-            queen._owed(r_head.id, r_head.log_start, r_head.head_offset, r_head.removed_frames, next_job.at - 1) - later.jobs,
-            later.jobs, judged.state, queen._cursor_error(r_cursor, next_job.at, judged.state, p_now), r_cursor.last_error_at,
-            r_cursor.batch_retry_count, queen._deliveries(r_cursor, next_job.at), r_cursor.lease_timed_out, r_cursor.stalled_since,
+            queen._owed(r_head.id, r_head.log_start, r_head.head_offset, r_head.removed_frames, next_job.at - 1) - later.jobs AS jobs,
+            later.jobs AS behind, judged.state, queen._cursor_error(r_cursor, next_job.at, judged.state, p_now) AS error,
+            r_cursor.last_error_at AS failed_at, r_cursor.batch_retry_count AS failures,
+            queen._deliveries(r_cursor, next_job.at) AS attempts, r_cursor.lease_timed_out, r_cursor.stalled_since,
             greatest(r_cursor.retry_at, r_cursor.lease_expires_at,
-                CASE WHEN judged.state = 'retrying' THEN r_cursor.last_error_at END),
-            r_cursor.lease_acquired_at
+                CASE WHEN judged.state = 'retrying' THEN r_cursor.last_error_at END) AS due_at,
+            r_cursor.lease_acquired_at AS leased_at
         FROM (SELECT greatest(r_cursor.committed + 1, r_head.log_start)) next_job (at),
             LATERAL (SELECT least(queen._last_tried(r_cursor, next_job.at), r_head.head_offset)) tried (last),
             LATERAL (
@@ -71,11 +74,12 @@ BEGIN
         SELECT (p.head).id, o.at, CASE WHEN o.at < j.at + j.jobs THEN j.state ELSE 'pending' END AS state, j.error, j.failed_at, j.failures
         FROM queen._task_partitions(p_queue_id, p_group, queen._sample_size()) p
         CROSS JOIN LATERAL queen._unfinished_jobs(p.head, p.cursor, p_now) j
+        -- One row for each job. The first j.jobs have the state of j, and those behind them are pending.
         CROSS JOIN LATERAL (SELECT generate_series(j.at, j.at + j.jobs - 1 + CASE WHEN p_failed THEN 0 ELSE j.behind END)) o (at)
         WHERE p_failed = (j.error IS NOT NULL AND o.at < j.at + j.jobs) AND NOT queen._is_canceled((p.head).id, p_group, o.at)
         LIMIT p_limit
     ), named AS MATERIALIZED (
-        SELECT jsonb_object_agg(g.id, queen._function_names(g.id, g.offsets)) AS names
+        SELECT jsonb_object_agg(g.id, queen._function_names(g.id, g.offsets)) AS names -- by partition, then offset
         FROM (SELECT j.id, range_agg(queen._just(j.at)) AS offsets FROM job j WHERE v_has_functions GROUP BY j.id) g
     )
     SELECT j.id, j.at, j.state, j.error, j.failed_at, j.failures, (SELECT n.names FROM named n) #>> ARRAY[j.id::text, j.at::text]
