@@ -44,9 +44,17 @@ $$;
  * Builds the response of GET /api/v1/analytics/workload. Filters do not apply to the tenant total. buckets lists the
  * times with activity on any of the tenant's queues; a row has null for a bucket in which it had none.
  *
- * A row of the response is identified by (is_total, key). The statement first chooses the rows and their queues (shown).
- * It then computes the three parts of each: the present counts (backlog), a value for each bucket (series), and the sums
- * over the whole range (totals).
+ * A row of the response is identified by (is_total, key). The parts of the statement are:
+ *
+ *   measured  the counters of each queue and minute, with their bucket
+ *   used      whether a queue had pushed or popped messages (active), or any request (touched)
+ *   member    the queues of each possible row
+ *   pushed    the keys with the most pushed messages
+ *   shown     the queues of those rows and of the total
+ *   backlog   the present counts of each row
+ *   cell      the counters of each row and bucket; parked is the average number of waiting pops
+ *   series    the cells of each row, as arrays
+ *   totals    the sums of each row over the whole range
  *
  * Isolation: any; one statement.
  * Bounds:    reads one row per queue and minute of the range, and one per group; returns at most p_max_rows (1
@@ -81,12 +89,10 @@ BEGIN
             SELECT id, name COLLATE "C", namespace COLLATE "C", task COLLATE "C", pending, processing, dead, bytes, partitions, groups
             FROM queen._workload_queues(v_tenant)
         ), measured AS MATERIALIZED (
-            -- The counters of each queue and minute, with their bucket.
             SELECT m.*, queen._bucket(m.bucket_time, v_minutes) AS at
             FROM queen._queue_minutes(queen._bucket(v_from, 1), v_to) m
             JOIN tenant_queue q ON q.id = m.queue_id
         ), used AS (
-            -- A queue is active if messages were pushed or popped, and touched if it had any request.
             SELECT m.queue_id, sum(m.push_message_count + m.pop_count) > 0 AS active,
                 sum(m.push_request_count + m.pop_count + m.pop_empty_count + m.ack_request_count + m.transaction_count) > 0 AS touched
             FROM measured m
@@ -103,7 +109,6 @@ BEGIN
             UNION ALL
             SELECT true AS is_total, '' AS key, q.* FROM tenant_queue q
         ), pushed AS (
-            -- The keys with the most pushed messages.
             SELECT member.key, coalesce(sum(m.push_message_count), 0) AS messages
             FROM member
             LEFT JOIN measured m ON m.queue_id = member.id
@@ -133,7 +138,6 @@ BEGIN
             LEFT JOIN used ON used.queue_id = shown.id
             GROUP BY 1, 2
         ), cell AS (
-            -- The counters of each row and bucket. parked is the average number of waiting pops.
             SELECT shown.is_total, shown.key, m.at, sum(m.push_message_count) AS pushed, sum(m.pop_count) AS popped,
                 sum(m.pop_empty_count) AS empty, sum(m.ack_failed_count) AS failed,
                 sum(m.parked_count) / v_minutes AS parked, sum(m.avg_lag_ms * m.lag_count) / nullif(sum(m.lag_count), 0) AS avg_lag,

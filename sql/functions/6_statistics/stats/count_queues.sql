@@ -144,7 +144,7 @@ LANGUAGE sql STABLE AS $$
             AND NOT queen._is_dormant(part.last_write_at, (incomplete.subscription).passed_before)
         CROSS JOIN LATERAL queen._unstarted_lag(incomplete.subscription, part.id, part.log_start, part.head,
             part.removed_frames, part.oldest_live_at, part.created_at) owed
-        WHERE EXISTS (SELECT FROM incomplete) AND owed.lag > 0
+        WHERE EXISTS (SELECT FROM incomplete) AND owed.lag > 0 -- EXISTS skips the join if there are none
           AND NOT EXISTS (SELECT FROM cursors c WHERE c.id = part.id AND c.consumer_group = incomplete.consumer_group)
     ), backlog AS (
         SELECT share.queue_id, min(share.since) FILTER (WHERE share.is_counted) AS since,
@@ -155,11 +155,13 @@ LANGUAGE sql STABLE AS $$
                 ELSE max(share.lag) FILTER (WHERE share.is_counted) END AS pending,
             sum(share.leased) AS leased, max(share.dead) AS dead, max(share.total) AS total
         FROM (
+            -- The cursors. In the row of a partition without one, the group is NULL and the lag is all of its messages.
             SELECT c.id, c.queue_id, c.lag, (c.open).pending AS open, c.since, c.leased, NULL::bigint AS dead, NULL::bigint AS total,
                 (c.consumer_group <> '__QUEUE_MODE__') IS TRUE
                 OR (c.queue_id NOT IN (SELECT r.queue_id FROM registered r WHERE r.consumer_group <> '__QUEUE_MODE__')
                     AND (c.consumer_group IS NULL OR readers.groups = 1 -- no cursor, or the queue has no other group
-                        OR (SELECT count(*) FROM queen.log_consumers k WHERE k.partition_id = c.id) = 1)) AS is_counted
+                        OR (SELECT count(*) FROM queen.log_consumers k WHERE k.partition_id = c.id) = 1)) -- or the partition has none
+                AS is_counted
             FROM cursors c
             LEFT JOIN (SELECT x.queue_id, count(*) AS groups FROM by_group x GROUP BY x.queue_id) readers USING (queue_id)
             WHERE c.lag > 0 OR c.leased > 0
