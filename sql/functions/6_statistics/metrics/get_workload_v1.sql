@@ -8,6 +8,7 @@ LANGUAGE sql STABLE AS $$
         coalesce(stats.retained_bytes, 0), coalesce(stats.child_count, 0), coalesce(readers.groups, 0)
     FROM queen.queues queue
     LEFT JOIN (
+        -- The groups that are subscribed to the whole queue, and those that only have cursors.
         SELECT u.queue_id, count(*) AS groups
         FROM (
             SELECT x.queue_id, x.consumer_group FROM queen.consumer_groups_metadata x
@@ -43,9 +44,17 @@ $$;
  * Builds the response of GET /api/v1/analytics/workload. Filters do not apply to the tenant total. buckets lists the
  * times with activity on any of the tenant's queues; a row has null for a bucket in which it had none.
  *
- * A row of the response is identified by (is_total, key). The statement first chooses the rows and their queues (shown).
- * It then computes the three parts of each: the present counts (backlog), a value for each bucket (series), and the sums
- * over the whole range (totals).
+ * A row of the response is identified by (is_total, key). The parts of the statement are:
+ *
+ *   measured  the counters of each queue and minute, with their bucket
+ *   used      whether a queue had pushed or popped messages (active), or any request (touched)
+ *   member    the queues of each possible row
+ *   pushed    the keys with the most pushed messages
+ *   shown     the queues of those rows and of the total
+ *   backlog   the present counts of each row
+ *   cell      the counters of each row and bucket; parked is the average number of waiting pops
+ *   series    the cells of each row, as arrays
+ *   totals    the sums of each row over the whole range
  *
  * Isolation: any; one statement.
  * Bounds:    reads one row per queue and minute of the range, and one per group; returns at most p_max_rows (1
@@ -70,7 +79,7 @@ DECLARE
     v_to timestamptz := coalesce(p_to, statement_timestamp());
     v_from timestamptz := queen._series_start(coalesce(p_from, least(statement_timestamp(), v_to) - interval '1 hour'));
     v_minutes integer := queen._series_minutes(v_from, v_to);
-    v_length double precision := greatest(extract(epoch FROM v_to - v_from) / 60, 1);
+    v_length double precision := greatest(extract(epoch FROM v_to - v_from) / 60, 1); -- the whole range in minutes; v_minutes is one bucket
 BEGIN
     IF v_group_by NOT IN ('namespace', 'task', 'queue') THEN
         PERFORM queen._raise('QN400', 'bad groupBy', 'groupBy');
@@ -89,7 +98,7 @@ BEGIN
             FROM measured m
             GROUP BY 1
         ), axis AS (
-            SELECT DISTINCT m.at FROM measured m
+            SELECT DISTINCT m.at FROM measured m -- the buckets of every series
         ), member AS MATERIALIZED (
             -- Each queue appears under its grouping key and again in the tenant total.
             SELECT false AS is_total,
@@ -98,7 +107,7 @@ BEGIN
             WHERE (p_namespace IS NULL OR q.namespace = p_namespace) AND (p_task IS NULL OR q.task = p_task)
               AND (p_queue IS NULL OR q.name = p_queue)
             UNION ALL
-            SELECT true, '', q.* FROM tenant_queue q
+            SELECT true AS is_total, '' AS key, q.* FROM tenant_queue q
         ), pushed AS (
             SELECT member.key, coalesce(sum(m.push_message_count), 0) AS messages
             FROM member
@@ -138,6 +147,7 @@ BEGIN
             GROUP BY 1, 2, 3
         ), series AS (
             SELECT backlog.is_total, backlog.key, json_build_object(
+                -- If there are no buckets, the outer join leaves one row without a time, which the filters remove.
                 'push', coalesce(json_agg(cell.pushed ORDER BY a.at) FILTER (WHERE a.at IS NOT NULL), '[]'),
                 'pop', coalesce(json_agg(cell.popped ORDER BY a.at) FILTER (WHERE a.at IS NOT NULL), '[]'),
                 'popEmpty', coalesce(json_agg(cell.empty ORDER BY a.at) FILTER (WHERE a.at IS NOT NULL), '[]'),
