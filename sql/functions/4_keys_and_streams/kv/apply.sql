@@ -6,7 +6,7 @@ LANGUAGE sql IMMUTABLE AS $$
         || coalesce(p_limits, '{}')
 $$;
 
--- Validates all operations and returns their indexes in execution order: single keys by namespace and key, which is
+-- Validates all operations and returns their indexes, from 0, in execution order: single keys by namespace and key, which is
 -- the lock order, then getMany and getPrefix. A NULL p_operations stands for a document that is not an array.
 CREATE OR REPLACE FUNCTION queen._kv_execution_order(
     p_operations jsonb[],
@@ -34,6 +34,8 @@ BEGIN
     IF cardinality(p_operations) = 1 THEN
         RETURN '{0}'::integer[];
     END IF;
+    -- name is {namespace, key}, or NULL for getMany and getPrefix, which therefore sort last. o.writes counts the writes of the key so
+    -- far, so v_repeated is the first operation that writes one again.
     SELECT array_agg(o.index ORDER BY o.name, o.index), min(o.index) FILTER (WHERE o.writes > 1)
     INTO v_order, v_repeated
     FROM (

@@ -54,6 +54,7 @@ LANGUAGE plpgsql STABLE STRICT AS $$
 DECLARE
     v_size integer := pg_column_size(ARRAY[p_value]);
 BEGIN
+    -- A larger value is not printed if its stored size, or the digits of its numbers, already show that it exceeds the limit.
     RETURN CASE WHEN v_size > 1024 AND v_size / 8 - 8 > p_max_bytes THEN true
         WHEN v_size > 1024 AND queen._printed_digits(p_value) > p_max_bytes THEN true
         ELSE octet_length(p_value::text) > p_max_bytes END;

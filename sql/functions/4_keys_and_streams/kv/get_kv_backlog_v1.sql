@@ -13,7 +13,8 @@ DECLARE
 BEGIN
     PERFORM queen._require_whole_server();
     RETURN QUERY
-    SELECT count(*), count(*) = 10000, coalesce(date_part('epoch', v_now) - date_part('epoch', min(e.expires_at)), 0)
+    SELECT count(*) AS expired, count(*) = 10000 AS capped,
+        coalesce(date_part('epoch', v_now) - date_part('epoch', min(e.expires_at)), 0) AS lag_seconds
     FROM (SELECT k.expires_at FROM queen.kv k WHERE k.expires_at <= v_now ORDER BY k.expires_at LIMIT 10000) e;
 END $$;
 COMMENT ON FUNCTION queen.get_kv_backlog_v1() IS

@@ -41,7 +41,8 @@ BEGIN
     RETURN 1;
 END $$;
 
--- Validates a put, putIfAbsent, incr or delete. p_path is the name of the operation in errors.
+-- Validates a put, putIfAbsent, incr or delete. p_path is the name of the operation in errors. Returns 1, the
+-- number of keys that it touches.
 CREATE OR REPLACE FUNCTION queen._check_kv_write(
     p_op jsonb,
     p_path text,
@@ -67,8 +68,9 @@ BEGIN
         RETURN queen._check_kv_key(p_op -> 'key', p_path || '.key', 2048);
     ELSIF p_op ? 'ttlSeconds' AND NOT queen._kv_is_integer(p_op -> 'ttlSeconds', 1, 2147483647) THEN
         PERFORM queen._kv_reject(p_path || '.ttlSeconds', 'must be a whole number from 1 to 2147483647', 'kv_bad_ttl');
+    -- Exactly one of the two is required. Only a put that expects a version may omit both; the stored key then decides.
     ELSIF (p_op ? 'ttlSeconds') = (p_op @> '{"forever": true}')
-          AND (p_op ?| '{ttlSeconds,forever}' OR coalesce(p_op -> 'expect', '0') = '0') THEN -- otherwise the stored key decides
+          AND (p_op ?| '{ttlSeconds,forever}' OR coalesce(p_op -> 'expect', '0') = '0') THEN
         PERFORM queen._kv_reject(p_path || '.ttlSeconds', 'or "forever": true is required, but not both',
             'kv_expiry_not_specified');
     ELSIF v_kind = 'incr' THEN
@@ -82,7 +84,7 @@ BEGIN
     ELSIF queen._kv_is_too_large(p_op -> 'value', (p_limits -> 'valueBytes')::integer) THEN
         PERFORM queen._kv_reject(p_path || '.value', format('is larger than %s bytes', p_limits -> 'valueBytes'),
             'kv_value_too_large');
-    ELSIF p_op @? 'strict $.value.**{501}' THEN
+    ELSIF p_op @? 'strict $.value.**{501}' THEN -- anything at depth 501
         PERFORM queen._kv_reject(p_path || '.value', 'is nested more than 500 levels deep');
     END IF;
     -- Only new values are subject to keyBytes, so that any stored key can be read and deleted.
@@ -118,6 +120,7 @@ BEGIN
     ELSIF v_kind = 'get' THEN
         RETURN queen._check_kv_key(p_op -> 'key', p_path || '.key', 2048);
     END IF;
+    -- Check the types of the optional members. Each pair is a name and its JSON type.
     FOREACH v_member SLICE 1 IN ARRAY '{{required,boolean}, {forever,boolean}, {keepExpiry,boolean}, {keysOnly,boolean},
         {min,number}, {max,number}, {limit,number}, {prefix,string}, {after,string}}'::text[]
     LOOP

@@ -39,6 +39,7 @@ BEGIN
         ORDER BY k.key
         LIMIT p_limit
     ) s
+    -- The keys with the prefix come first in that range, so filtering after the limit loses none and ends the scan early.
     WHERE starts_with(s.key, coalesce(p_prefix, '') COLLATE "C");
 END $$;
 

@@ -1,3 +1,5 @@
+-- The writes return a kv_result_row, whose columns are applied, reason, value and version. An absent or expired key has the version 0.
+
 -- Returns the result of a write whose expectation failed. It reads with a new snapshot, and so reports a concurrent
 -- writer's value.
 CREATE OR REPLACE FUNCTION queen._kv_conflict(
@@ -41,6 +43,7 @@ BEGIN
           AND (k.expires_at IS NULL OR k.expires_at > p_now)
         RETURNING k.version INTO v_version;
     ELSE
+        -- An expired row counts as absent, so it is replaced even if p_expect is 0.
         INSERT INTO queen.kv AS k (tenant_id, namespace, key, value, expires_at, created_at, updated_at)
         VALUES (p_tenant, p_namespace, p_key, p_value, p_expires_at, p_now, p_now)
         ON CONFLICT (tenant_id, namespace, key) DO UPDATE

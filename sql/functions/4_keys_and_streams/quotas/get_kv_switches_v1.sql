@@ -12,8 +12,10 @@ DECLARE
 BEGIN
     PERFORM queen._require_whole_server();
     RETURN QUERY
-    SELECT 'kv_enabled' <> ALL (v_off), 'timers_schedule_enabled' <> ALL (v_off), 'timers_fire_enabled' <> ALL (v_off),
-        coalesce((SELECT s.updated_at FROM queen.system_state s WHERE s.key = 'kv_quotas_changed'), 'epoch');
+    -- A switch without a row is on.
+    SELECT 'kv_enabled' <> ALL (v_off) AS kv, 'timers_schedule_enabled' <> ALL (v_off) AS timers_schedule,
+        'timers_fire_enabled' <> ALL (v_off) AS timers_fire,
+        coalesce((SELECT s.updated_at FROM queen.system_state s WHERE s.key = 'kv_quotas_changed'), 'epoch') AS quotas_changed_at;
 END $$;
 COMMENT ON FUNCTION queen.get_kv_switches_v1() IS
 'Reports whether the key-value routes, timer scheduling and timer firing are enabled.';

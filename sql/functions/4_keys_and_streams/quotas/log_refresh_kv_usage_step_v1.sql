@@ -22,6 +22,7 @@ BEGIN
     PERFORM queen._require_whole_server();
     PERFORM queen._require_read_committed();
     FOR v_tenant IN
+        -- Each recursion lists the distinct tenants of a table, with one index lookup for each. Its last row is NULL.
         WITH RECURSIVE with_keys (id) AS (
             (SELECT k.tenant_id FROM queen.kv k ORDER BY 1 LIMIT 1)
             UNION ALL
@@ -44,11 +45,13 @@ BEGIN
         LEFT JOIN queen.kv_usage used ON used.tenant_id = tenant.id
         LEFT JOIN queen.kv_quota quota ON quota.tenant_id = tenant.id
         CROSS JOIN LATERAL (
+            -- A tenant that has reached p_hot_percent of a limit is measured more often.
             SELECT CASE WHEN 100.0 * used.kv_rows / p_hot_percent >= quota.max_rows
                 OR 100.0 * used.kv_bytes / p_hot_percent >= quota.max_bytes
                 OR 100.0 * used.timer_rows / p_hot_percent >= quota.max_timers
                 THEN least(p_hot_every_ms, p_every_ms) ELSE p_every_ms END * interval '1 ms' AS max_age
         ) allowed
+        -- The measurement is missing, too old, or from the future.
         WHERE tenant.id IS NOT NULL AND (used.computed_at BETWEEN v_now - allowed.max_age AND clock_timestamp()) IS NOT TRUE
         ORDER BY tenant.id
     LOOP

@@ -30,7 +30,7 @@ BEGIN
     SELECT k.partition_id, n.queue::text, n.partition::text, k.keys
     FROM (
         -- With query_id = v_query, the primary key would have the right order too, and its scan would read the state
-        -- of every other query.
+        -- of every other query. The condition on indexed_at is always true, and selects the index by query.
         SELECT s.query_id, s.partition_id, count(*) AS keys
         FROM queen_streams.state s
         WHERE (s.query_id, s.partition_id) > (v_query, v_after) AND s.query_id <= v_query

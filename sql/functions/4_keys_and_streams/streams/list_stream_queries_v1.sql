@@ -16,6 +16,7 @@ BEGIN
     CROSS JOIN LATERAL (
         SELECT count(*) AS keys, coalesce(sum(pg_column_size(s.key) + pg_column_size(s.value)), 0) AS bytes,
             min(s.updated_at) AS oldest
+        -- The condition on indexed_at is always true, and selects the index by query.
         FROM queen_streams.state s WHERE s.query_id = q.id AND s.indexed_at > '-infinity'
     ) u
     WHERE q.tenant_id = v_tenant

@@ -24,6 +24,7 @@ BEGIN
     PERFORM queen._stream_source(v_tenant, p_partition_id);
     RETURN QUERY
     SELECT r.key, r.value, r.updated_at
+    -- One branch applies: for the given keys, for all keys, or for a prefix.
     FROM (
         -- key = ANY (...) may be planned as a filter on all keys of the partition.
         SELECT f.* FROM (SELECT DISTINCT unnest(p_keys) COLLATE "C" AS key) k

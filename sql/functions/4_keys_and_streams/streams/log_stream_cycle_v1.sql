@@ -3,6 +3,14 @@
  * no ack. A cycle without an ack that pushes and only deletes state emits closed windows; it fails if a key is already
  * gone, so that a retry or a second worker cannot emit them again.
  *
+ * The arguments fall into three sets:
+ *   state   p_state_keys, and for each key an element of p_state_values (NULL deletes it), p_if_updated_at (the time at which
+ *           it was last written, as a condition) and p_state_windows (the windowEnd of an encrypted value)
+ *   pushes  p_queues, p_partitions, p_counts and p_sealed (whether it is encrypted) have an element for each group of messages.
+ *           p_payloads, p_transaction_ids, p_keys and p_headers have one for each message.
+ *   ack     p_consumer_group to p_ack_transaction_id. p_ack_ok false only releases the lease. p_release_lease false completes
+ *           only the messages up to p_ack_transaction_id, or the first p_ack_count.
+ *
  * Locks:     the unique keys of the pushed jobs; the query FOR KEY SHARE; the advisory lock of its state in the
  *            partition; missing queues and partitions; the partitions in id order; the cursor. p_lock_timeout_ms limits
  *            each wait until the transaction ends.
@@ -44,12 +52,12 @@ DECLARE
     v_state_ops integer := coalesce(cardinality(p_state_keys), 0);
     v_pushes boolean := greatest(cardinality(p_queues), cardinality(p_counts), cardinality(p_payloads), 0) > 0;
     r_push queen._push_request := queen._new_push_request(v_tenant, p_queues, p_partitions, p_counts, p_sealed => p_sealed);
-    r_targets queen._spread_groups;
-    v_ruled queen._ruled_group[];
+    r_targets queen._spread_groups; -- the partitions that the pushes go to
+    v_ruled queen._ruled_group[]; -- NULL unless a message needs the rules of a task
     v_queue text;
     v_pushed json := '[]'::json;
     v_acked json;
-    v_missing integer;
+    v_missing integer; -- the keys to delete that did not exist
     v_written_at timestamptz;
 BEGIN
     IF NOT (queen._is_list(p_state_keys) AND queen._is_list(p_state_values) AND queen._is_list(p_if_updated_at)
@@ -67,6 +75,7 @@ BEGIN
         PERFORM queen._check_push(r_push, p_payloads, p_transaction_ids, p_keys, p_headers => p_headers);
         PERFORM queen._check_priorities(v_tenant, p_queues, p_partitions, p_counts, p_headers);
     END IF;
+    -- Take the locks: unique keys, then the state and the partitions.
     IF p_lock_timeout_ms > 0 THEN
         PERFORM set_config('lock_timeout', p_lock_timeout_ms::text, true);
     END IF;
@@ -80,6 +89,7 @@ BEGIN
     v_queue := queen._lock_stream_state(v_tenant, p_query_id, p_partition_id, r_targets.queues, r_targets.partitions);
 
     IF v_pushes THEN
+        -- With these nonces, the push chooses the partitions that have just been locked.
         r_push.nonces := r_targets.call_nonces;
         v_pushed := queen._stream_push_results(p_queues, p_partitions,
             queen._push_by_rules(r_push, v_ruled, p_payloads, p_transaction_ids, p_keys, p_headers => p_headers,
@@ -95,6 +105,7 @@ BEGIN
         END IF;
         v_written_at := clock_timestamp();
         v_missing := queen._write_stream_state(p_query_id, p_partition_id, p_state_keys, p_state_values, p_state_windows, v_written_at);
+        -- The cycle emits closed windows, and another has deleted one of them.
         IF v_missing > 0 AND v_pushes AND p_lease_id IS NULL AND num_nonnulls(VARIADIC p_state_values) = 0 THEN
             PERFORM queen._raise('QN409', 'a state key is already deleted; read the state again');
         END IF;
@@ -110,7 +121,7 @@ COMMENT ON FUNCTION queen.log_stream_cycle_v1(uuid, uuid, text[], json[], text[]
 'as in put_stream_state_v1. For each encrypted value, p_state_windows can have an object with its member windowEnd.';
 
 -- Summarizes the pushes of a cycle, one element per group. Raises QN409 with detail p_sealed[g] if a group's
--- encryption does not match its queue.
+-- encryption does not match its queue. grp counts the groups from 0.
 CREATE OR REPLACE FUNCTION queen._stream_push_results(
     p_queues text[],
     p_partitions text[],

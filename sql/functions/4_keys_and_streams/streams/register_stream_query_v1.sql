@@ -51,6 +51,7 @@ BEGIN
             'or use another name', r_out.query_id::text);
     ELSIF r_out.reset THEN
         PERFORM FROM queen_streams.queries q WHERE q.id = r_out.query_id FOR UPDATE;
+        -- The condition on indexed_at is always true, and selects the index by query.
         DELETE FROM queen_streams.state s WHERE s.query_id = r_out.query_id AND s.indexed_at > '-infinity';
     END IF;
     UPDATE queen_streams.queries q

@@ -21,8 +21,8 @@ DECLARE
     r_cursor queen.log_consumers;
     r_ack queen.ack_row;
     v_hash bigint := (queen._id_hashes(p_partition_id, ARRAY[nullif(p_transaction_id, '')]))[1];
-    v_upto bigint;
-    v_count bigint;
+    v_upto bigint; -- the last offset to complete; NULL for none
+    v_count bigint; -- the number of messages that this completes
 BEGIN
     IF queen._is_open_lease(p_lease_id) THEN
         PERFORM queen._raise('QN409', 'the lease is from an unordered queue, and a stream query needs the order');
@@ -30,12 +30,13 @@ BEGIN
     SELECT * INTO r_cursor FROM queen.log_consumers c
     WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group
     FOR UPDATE;
-    IF (r_cursor.worker_id = p_lease_id AND r_cursor.lease_expires_at > clock_timestamp()) IS NOT TRUE THEN
+    IF (r_cursor.worker_id = p_lease_id AND r_cursor.lease_expires_at > clock_timestamp()) IS NOT TRUE THEN -- worker_id is the lease's id
         PERFORM queen._raise('QN409', 'invalid or expired lease');
     END IF;
     IF p_ok THEN
         SELECT m.at, m.n INTO v_upto, v_count
         FROM (
+            -- Number the messages of the batch as the client has received them. gone marks the offsets that it has not.
             SELECT o.*, count(*) FILTER (WHERE NOT o.gone) OVER (ORDER BY o.at) AS n
             -- A conflated lease delivers only its last message. Others start at attempt_offset, which is past any
             -- messages that retention deleted.
@@ -44,6 +45,8 @@ BEGIN
                     ELSE greatest(r_cursor.committed, r_cursor.attempt_offset - 1) END,
                 r_cursor.batch_end, p_group) o
         ) m
+        -- With p_release, take the last message. Otherwise take the one with the id whose number is nearest to p_count, or without an id
+        -- the last of the first p_count.
         WHERE p_release OR coalesce(m.hash = v_hash, m.n <= p_count)
         ORDER BY CASE WHEN p_release THEN -m.n ELSE abs(m.n - p_count) END, m.at
         LIMIT 1;

@@ -2,6 +2,9 @@
  * Applies key-value operations, timer operations, pushes and acks, in this order and all or nothing. p_kv and
  * p_kv_limits are the arguments of log_kv_apply_v2, and p_timers is that of log_apply_timers_v1.
  *
+ * p_queues, p_partitions, p_counts and p_sealed (whether it is encrypted) have an element for each group of pushed messages. The
+ * first four p_ack arrays have one for each run of acks. p_payloads, the ids, the statuses and the like have one for each item.
+ *
  * Locks:     key-value rows, timer rows, unique keys, missing queues and partitions, partitions in id order, the ids of jobs,
  *            then cursors.
  * Isolation: READ COMMITTED only.
@@ -41,18 +44,23 @@ AS $$
 BEGIN
     IF p_kv IS NOT NULL THEN
         PERFORM set_config('lock_timeout', p_lock_timeout_ms::text, true) WHERE p_lock_timeout_ms IS NOT NULL;
-        RETURN NEXT ROW('kv', 0, true, NULL, false, NULL, NULL, false, false, false, NULL, NULL, NULL,
-            queen._kv_apply(queen._tenant(p_tenant_id), p_kv, p_kv_limits), NULL, NULL)::queen.transaction_result_row;
+        RETURN NEXT ROW('kv', 0, true, -- kind, item, success
+            NULL, false, NULL, NULL, false, false, false, NULL, NULL, NULL, -- the columns of pushes, acks and timers
+            queen._kv_apply(queen._tenant(p_tenant_id), p_kv, p_kv_limits), -- kv_results
+            NULL, NULL)::queen.transaction_result_row; -- referenced_partition, reference
     END IF;
     IF p_timers IS NOT NULL THEN
         RETURN QUERY
-        SELECT 'timer', t.ordinality::integer - 1, true, t.message_id, false, NULL::uuid, NULL::bigint, false, false,
-               false, t.status, t.transaction_id, t.deliver_at, NULL::jsonb, NULL::text, NULL::text
+        SELECT 'timer' AS kind, t.ordinality::integer - 1 AS item, true AS success, t.message_id, false AS duplicate,
+               NULL::uuid AS partition_id, NULL::bigint AS "offset", false AS lease_released, false AS dlq, false AS noop,
+               t.status AS timer_status, t.transaction_id, t.deliver_at,
+               NULL::jsonb AS kv_results, NULL::text AS referenced_partition, NULL::text AS reference
         FROM queen.log_apply_timers_v1(p_timers, p_producer_sub, p_lock_timeout_ms, p_tenant_id) WITH ORDINALITY t;
     END IF;
     RETURN QUERY
     SELECT t.kind, t.item, t.success, t.message_id, t.duplicate, t.partition_id, t."offset", t.lease_released, t.dlq, t.noop,
-           NULL::text, NULL::text, NULL::timestamptz, NULL::jsonb, t.referenced_partition, t.reference
+           NULL::text AS timer_status, NULL::text AS transaction_id, NULL::timestamptz AS deliver_at, NULL::jsonb AS kv_results,
+           t.referenced_partition, t.reference
     FROM queen._push_and_ack(
         queen._new_push_request(queen._tenant(p_tenant_id), p_queues, p_partitions, p_counts, p_nonces, p_sealed),
         p_payloads, p_transaction_ids, p_keys, p_trace_ids, p_producer_sub, p_headers,

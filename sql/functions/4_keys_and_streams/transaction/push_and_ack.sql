@@ -3,6 +3,9 @@
  * duplicate if its pushes have transaction ids within the deduplication window; without ids, it fails on an ack whose
  * lease has ended.
  *
+ * r_push has an element for each group of messages with one queue and partition, and the arrays p_payloads to p_headers have one for
+ * each message. Likewise, r_acks has the runs of acks with one partition, group and lease, and their items. counts gives the sizes.
+ *
  * Locks:     unique keys; missing queues in name order; missing partitions; all touched partitions in id order (see
  *            _lock_transaction), but reserved ones last; the ids of jobs; then cursors in (partition, group)
  *            order. p_lock_timeout_ms limits each wait until the surrounding transaction ends.
@@ -27,8 +30,8 @@ CREATE OR REPLACE FUNCTION queen._push_and_ack(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_tenant uuid := r_push.tenant_id;
-    v_ruled queen._ruled_group[];
-    r_targets queen._spread_groups;
+    v_ruled queen._ruled_group[]; -- NULL unless a message needs the rules of a task
+    r_targets queen._spread_groups; -- the partitions that the pushes go to
     v_foreign integer; -- the first run of acks whose partition the tenant does not own
     v_is_missing boolean;
 BEGIN
@@ -55,6 +58,7 @@ BEGIN
         PERFORM queen._reserve_ruled_keys(v_tenant, v_ruled);
     END IF;
     r_targets := queen._spread(v_tenant, r_push.queues, r_push.partitions, r_push.counts, p_ids, p_keys, r_push.nonces, p_headers);
+    -- If messages were divided among partitions, lock the ordinary ones and their ids before any reserved one, because that may wait.
     IF p_ids IS NOT NULL AND r_targets.items IS NOT NULL THEN
         PERFORM queen._lock_before_reserved(r_targets, p_ids, p_keys, v_tenant);
     END IF;
@@ -81,6 +85,7 @@ BEGIN
     IF FOUND THEN
         PERFORM queen._raise('QN409', CASE WHEN v_is_missing THEN 'QTXN: consumer not found'
             ELSE 'QTXN: partition not owned by tenant' END,
+            -- The position of the run's first item, from 0: the counts {2, 3} give the starts {0, 2, 5}.
             format('p_ack_transaction_ids[%s]', (0 || queen._running_sums(r_acks.counts))[v_foreign]));
     END IF;
     RETURN QUERY SELECT * FROM queen._transaction_acks(r_acks.partition_ids, r_acks.consumer_groups, r_acks.lease_ids, r_acks.counts,

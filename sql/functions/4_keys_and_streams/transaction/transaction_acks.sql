@@ -34,7 +34,7 @@ BEGIN
     r_request.require_lease := p_require_lease;
     -- A run of consecutive acks has one partition, group and lease. A loop guarantees the lock order.
     FOR r_run IN
-        SELECT u.*, u.last_item - u.size AS start
+        SELECT u.*, u.last_item - u.size AS start -- the number of items before the run
         FROM (
             SELECT w.*, (sum(w.size) OVER (ORDER BY w.ord))::integer AS last_item
             FROM unnest(p_partition_ids, p_groups, p_lease_ids, p_counts) WITH ORDINALITY w (id, grp, lease, size, ord)
@@ -42,11 +42,12 @@ BEGIN
         WHERE u.size > 0
         ORDER BY u.id, u.grp COLLATE "C", u.ord
     LOOP
+        -- Choose the lease. One on open messages is not recorded in the cursor, so it can only be the required one.
         r_request.lease_id := nullif(r_run.lease, '');
         IF r_request.lease_id IS NULL AND cardinality(v_required) = 1 AND queen._is_open_lease(v_required[1]) THEN
             r_request.lease_id := v_required[1];
         ELSIF r_request.lease_id IS NULL AND v_names_lease THEN
-            -- Lock the cursor before reading its lease holder.
+            -- Lock the cursor before reading its lease, whose id is in worker_id.
             PERFORM FROM queen.log_consumers c
             WHERE c.partition_id = r_run.id AND c.consumer_group = r_run.grp FOR UPDATE;
             r_request.lease_id := coalesce(

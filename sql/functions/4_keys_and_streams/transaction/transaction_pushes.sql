@@ -3,6 +3,10 @@
  * id and offset of its first occurrence, and one of a unique job those of that job. A previously stored id or a rejected
  * group aborts the call.
  *
+ * An element of p_rows is a stored segment (status queued), or items of a group that were not stored. grp is the group, from 0.
+ * items has their positions in it, or is NULL for frames items from first_item on. For duplicates, item_ids and item_offsets name
+ * the earlier messages, and reference is set if that is a job with another id or without an offset.
+ *
  * Bounds:    the items of the call.
  * Raises:    23505 'QDUP: ...' with detail p_transaction_ids[k], k counted from 0; QN409 with detail p_sealed[g] for
  *            an encryption mismatch.
@@ -14,7 +18,7 @@ CREATE OR REPLACE FUNCTION queen._transaction_pushes(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_bad record;
-    v_starts integer[] := 0 || queen._running_sums(p_counts);
+    v_starts integer[] := 0 || queen._running_sums(p_counts); -- the number of items before each group
 BEGIN
     SELECT r.grp, r.code, r.error INTO r_bad FROM unnest(p_rows) r WHERE r.status = 'failed' LIMIT 1;
     IF FOUND THEN
@@ -36,11 +40,11 @@ BEGIN
             format('p_transaction_ids[%s]', r_bad.item));
     END IF;
     RETURN QUERY
-    SELECT 'push', v_starts[r.grp + 1] + a.at, true,
-           CASE WHEN r.status = 'queued' THEN queen._frame_id(r.id_base, a.k) ELSE r.item_ids[a.k + 1] END,
-           r.status = 'duplicate', r.partition_id,
-           CASE WHEN r.status = 'queued' THEN r.base_offset + a.k ELSE r.item_offsets[a.k + 1] END,
-           false, false, false, r.referenced_partition, r.reference
+    SELECT 'push' AS kind, v_starts[r.grp + 1] + a.at AS item, true AS success,
+           CASE WHEN r.status = 'queued' THEN queen._frame_id(r.id_base, a.k) ELSE r.item_ids[a.k + 1] END AS message_id,
+           r.status = 'duplicate' AS duplicate, r.partition_id,
+           CASE WHEN r.status = 'queued' THEN r.base_offset + a.k ELSE r.item_offsets[a.k + 1] END AS "offset",
+           false AS lease_released, false AS dlq, false AS noop, r.referenced_partition, r.reference
     FROM unnest(p_rows) r
     CROSS JOIN LATERAL (
         SELECT k, coalesce(r.items[k + 1], r.first_item + k) AS at

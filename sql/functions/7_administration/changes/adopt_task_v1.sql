@@ -26,6 +26,8 @@ BEGIN
     ELSIF r_queue.kind <> 'task' THEN
         PERFORM queen._make_task(r_queue);
     ELSE
+        -- It is a task already. created_queue lets the task decide about order and retention. If it has been defined
+        -- (records_completions), apply its definition again as the owner.
         UPDATE queen.queue_definitions d SET created_queue = true
         WHERE d.tenant_id = r_queue.tenant_id AND d.queue = r_queue.name AND d.queue_id = r_queue.id AND NOT d.created_queue
         RETURNING d.definition INTO v_definition;

@@ -1,6 +1,9 @@
 /*
  * Deletes a consumer group from one queue or from all queues.
  *
+ * With p_delete_metadata false, the group keeps its subscriptions and controls, and loses only its cursors. With p_in_steps, a queue
+ * with too many partitions gets a reset: a row of group_resets, which pauses the group while later calls delete its cursors.
+ *
  * Locks:     the Kafka group's row, if a topic is affected; the group's subscriptions to future queues; the (tenant,
  *            group) advisory lock: exclusive, or with p_queue shared and followed by the (queue, group) locks; the
  *            queue row, if a reset begins or ends; the registrations; then the cursors in partition id order. Waits up
@@ -24,15 +27,16 @@ DECLARE
     v_timeout text := queen._limit_lock_wait();
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_queue_ids uuid[];
-    v_large_ids uuid[];
+    v_large_ids uuid[]; -- those of the queues that need a reset
     v_subscription_ids uuid[];
     v_delete_metadata boolean := coalesce(p_delete_metadata, true);
-    v_mark timestamptz;
+    v_mark timestamptz; -- if the group stays subscribed, a time before every running transaction
     v_count bigint;
 BEGIN
     PERFORM queen._require_read_committed();
     PERFORM queen._check_name(p_group, 'consumerGroup');
     v_mark := CASE WHEN NOT v_delete_metadata THEN queen._quiet_mark() END;
+    -- 1. Remove its Kafka members and its subscriptions to future queues, and lock the group.
     PERFORM queen._kafka_evict(v_tenant, p_group, p_queue);
     IF v_delete_metadata THEN
         PERFORM queen._forget_later_queues(v_tenant, p_group, p_queue);
@@ -43,7 +47,8 @@ BEGIN
     ELSE
         PERFORM pg_advisory_xact_lock(queen._tenant_group_lock(v_tenant, p_group));
     END IF;
-    -- Whatever creates a cursor also records activity. A named queue is searched anyway, in case that row is lost.
+    -- 2. Find the queues that it has used. Whatever creates a cursor also records activity.
+    -- A named queue is searched anyway, in case that row is lost.
     v_queue_ids := ARRAY(
         SELECT q.id
         FROM (
@@ -59,7 +64,8 @@ BEGIN
         SELECT q.id FROM queen._named_queue(v_tenant, p_queue) q
         WHERE (queen._stored_subscription(q.id, p_group)).id IS NOT NULL
            OR EXISTS (SELECT FROM queen.group_activity a WHERE a.queue_id = q.id AND a.consumer_group = p_group)
-           OR p_in_steps AND queen._needs_steps(q.id, p_since => NULL) OR queen._has_reset(q.id, p_group)
+           OR (p_in_steps AND queen._needs_steps(q.id, p_since => NULL)) -- too many partitions to search for a cursor
+           OR queen._has_reset(q.id, p_group)
            OR (SELECT true FROM queen._partition_states(p_group) s WHERE s.queue_id = q.id AND s.committed IS NOT NULL LIMIT 1)
         ORDER BY 1);
     PERFORM queen._require_no_feed(v_queue_ids, p_group);
@@ -68,10 +74,12 @@ BEGIN
         pg_advisory_xact_lock(queen._cursors_lock(u.id, p_group))
     FROM unnest(v_queue_ids) u (id)
     WHERE p_queue IS NOT NULL;
+    -- 3. Begin a reset in the large queues. In the others, this deletion ends any that is in progress.
     v_large_ids := ARRAY(SELECT u.id FROM unnest(v_queue_ids) u (id) WHERE p_in_steps AND queen._needs_steps(u.id, p_since => NULL));
     PERFORM CASE WHEN u.id = ANY (v_large_ids) THEN queen._begin_reset(u.id, p_group, p_since => NULL, p_mark => v_mark)
         ELSE queen._end_reset(u.id, p_group) END
     FROM unnest(v_queue_ids) u (id);
+    -- 4. Delete the subscriptions and controls, or prepare the subscriptions that stay.
     v_subscription_ids := ARRAY(
         SELECT m.id FROM unnest(v_queue_ids) u (id), LATERAL (
             SELECT x.id FROM queen.consumer_groups_metadata x WHERE x.queue_id = u.id AND x.consumer_group = p_group OFFSET 0
@@ -92,6 +100,7 @@ BEGIN
     SET subscription_mode = CASE m.subscription_mode WHEN 'new' THEN 'timestamp' ELSE m.subscription_mode END,
         cursors_deleted_at = clock_timestamp(), passed_before = NULL, replay_from = NULL
     WHERE m.id = ANY (v_subscription_ids);
+    -- 5. Delete the cursors in the queues without a reset, and record the deletion.
     v_queue_ids := ARRAY(SELECT u.id FROM unnest(v_queue_ids) u (id) WHERE u.id <> ALL (v_large_ids));
     v_count := queen._delete_cursors(ARRAY(SELECT p.id FROM queen.log_partitions p WHERE p.queue_id = ANY (v_queue_ids)), p_group);
     PERFORM queen._lift_holds(u.id, p_group) FROM unnest(v_queue_ids || v_large_ids) u (id); -- their rows follow the cursors in the lock order

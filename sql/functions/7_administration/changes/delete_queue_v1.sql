@@ -27,6 +27,7 @@ BEGIN
     UPDATE queen.queues q SET deleted_at = clock_timestamp()
     WHERE q.tenant_id = v_tenant AND q.name = p_queue COLLATE "C" AND q.deleted_at IS NULL
     RETURNING * INTO r_queue;
+    -- The next queue of this name will be encrypted too.
     INSERT INTO queen.encrypted_names (tenant_id, queue) SELECT v_tenant, r_queue.name WHERE r_queue.encryption_enabled
     ON CONFLICT DO NOTHING;
     PERFORM queen._end_feed(r_queue), queen._remember_subscriptions(r_queue), queen._expire_definition(r_queue);
@@ -56,6 +57,8 @@ DECLARE
     v_hashes bigint[];
 BEGIN
     DELETE FROM queen.schedules s WHERE s.tenant_id = p_tenant_id AND s.queue = p_queue;
+    -- The signals of a delayed job, and the checks by which a parent watches it, are stored under the partition id _timer_place, with the
+    -- job's hash as the offset. Only the timers that have any need further work.
     WITH deleted AS (
         DELETE FROM queen.log_timers t WHERE t.tenant_id = p_tenant_id AND t.queue = p_queue
         RETURNING queen._job_hash(t.tenant_id, t.queue, t.partition, t.transaction_id) AS hash

@@ -1,5 +1,9 @@
--- Counts the effects of a seek without taking locks. Returns NULL if no partition matches. If the seek may concern
--- more than _max_counted_partitions, it examines a sample, and sets partial.
+/*
+ * Counts the effects of a seek without taking locks. Returns NULL if no partition matches. If the seek may concern
+ * more than _max_counted_partitions, it examines a sample, and sets partial.
+ *
+ * The target is p_offset, or the time p_since, or the end if both are NULL.
+ */
 CREATE OR REPLACE FUNCTION queen._preview_seek(
     p_queue_id uuid,
     p_group text,
@@ -14,6 +18,8 @@ DECLARE
     r_subscription queen.consumer_groups_metadata := queen._stored_subscription(p_queue_id, p_group);
 BEGIN
     IF p_partition IS NULL AND queen._is_wide(p_queue_id, queen._max_counted_partitions()) THEN
+        -- A queue with that many partitions is sampled if the group has no subscription, if too many partitions are unfinished, or if too
+        -- many have been written since the target (or since the oldest message, if that is later).
         v_is_partial := r_subscription.id IS NULL OR EXISTS (SELECT FROM queen._too_large_to_count(ARRAY[p_queue_id]))
             OR (queen._count_written(p_queue_id, greatest(p_since, (
                 SELECT p.oldest_live_at FROM queen.log_partitions p

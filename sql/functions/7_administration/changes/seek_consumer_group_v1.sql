@@ -32,10 +32,10 @@ DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_to_end boolean := coalesce(p_to_end, false);
     v_queue_id uuid;
-    v_since timestamptz;
-    v_count integer;
+    v_since timestamptz; -- the target time; NULL for a seek to the end or to an offset
+    v_count integer; -- the partitions moved; NULL in a dry run, or if the queue or partition was not found
     v_skipped bigint;
-    v_preview json;
+    v_preview json; -- the result of a dry run; NULL if the queue or partition was not found
 BEGIN
     PERFORM queen._require_read_committed();
     PERFORM queen._check_name(p_queue, 'queue');
@@ -75,6 +75,7 @@ BEGIN
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN (
+        -- A member whose value is SQL NULL is left out.
         SELECT json_object_agg(m.key, m.value)
         FROM (VALUES
             ('success', to_json(true)),

@@ -26,9 +26,11 @@ DECLARE
     v_times timestamptz[];
 BEGIN
     PERFORM queen._require_whole_server(), queen._require_read_committed();
+    -- 1. Reset the watermarks that are over a minute ahead of the clock. FILTER calls the function, and counts its successes.
     v_latest := greatest(clock_timestamp(), queen._latest_clock()) + interval '1 minute';
     SELECT count(*) FILTER (WHERE queen._reset_watermark(a.queue_id, a.consumer_group)) INTO r_out.worked
     FROM (SELECT * FROM queen.consumer_watermarks w WHERE w.last_empty_scan_at > v_latest LIMIT 100) a;
+    -- 2. Take the 15 queues whose last turn (started_at) is the longest ago. Those without one, or with one in the future, come first.
     FOR r_queue IN
         SELECT t.*, count(*) OVER () AS queues
         FROM (
@@ -40,6 +42,7 @@ BEGIN
         ) t
         ORDER BY t.queue_id
     LOOP
+        -- The queues share p_max_rows equally, and a partition counts once for each group.
         v_rows := greatest(least(coalesce(p_max_rows, 1500), 100000) / r_queue.queues / r_queue.groups, 1);
         SELECT array_agg(n.id ORDER BY n.last_write_at DESC, n.id DESC),
                array_agg(n.last_write_at ORDER BY n.last_write_at DESC, n.id DESC)
@@ -54,6 +57,7 @@ BEGIN
         SELECT r_out.worked + count(*) FILTER (WHERE queen._reset_watermark(r_queue.queue_id, g.consumer_group))
         INTO r_out.worked
         FROM (SELECT DISTINCT h.consumer_group FROM queen._hidden_partitions(v_ids) h LIMIT 100) g;
+        -- After a batch that is not full, the last element is NULL, and the next turn starts again at the newest write.
         PERFORM queen._store_maintenance_position('searches', r_queue.queue_id, '', coalesce(v_times[v_rows], '-infinity'),
             v_ids[v_rows], clock_timestamp());
     END LOOP;
@@ -82,6 +86,8 @@ LANGUAGE sql STABLE AS $$
         FROM unnest(p_partition_ids) u (id)
         CROSS JOIN LATERAL (SELECT * FROM queen.log_partitions x WHERE x.id = u.id OFFSET 0) p
         CROSS JOIN LATERAL (SELECT * FROM queen.consumer_watermarks x WHERE x.queue_id = p.queue_id OFFSET 0) w
+        -- Only a partition below the watermark is examined. The group's position is its cursor, or without one the head of a dormant
+        -- partition (see dormant_partitions.sql), and at least just before the log start.
         WHERE CASE WHEN p.last_write_at < queen._watermark_bound(w.last_empty_scan_at) THEN (
             SELECT queen._is_pending(o.id, w.consumer_group, o.log_start, o.head_offset, greatest(coalesce(o.committed, CASE
                 WHEN queen._is_dormant(p.last_write_at, queen._passed_before(p.queue_id, w.consumer_group))
@@ -91,6 +97,7 @@ LANGUAGE sql STABLE AS $$
         GROUP BY p.queue_id, w.consumer_group, w.last_empty_scan_at
     ) b
     CROSS JOIN LATERAL (
+        -- held lists the partitions below the watermark that the search visits anyway.
         SELECT unnest(b.pending_ids)
         EXCEPT
         SELECT unnest(x.held) FROM queen.consumer_watermarks x

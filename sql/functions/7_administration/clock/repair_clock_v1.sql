@@ -24,6 +24,7 @@ DECLARE
 BEGIN
     PERFORM queen._require_whole_server(), queen._require_read_committed();
     PERFORM queen._stop_writers();
+    -- Lock the pointers and intents of all sinks. An intent is the record of an open window.
     PERFORM FROM queen.kv k
     WHERE k.tenant_id = queen._sink_tenant() AND k.namespace = 'queen-s3'
     ORDER BY k.key

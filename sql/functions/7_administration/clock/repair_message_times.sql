@@ -8,19 +8,23 @@
 CREATE OR REPLACE FUNCTION queen._repair_message_times(p_now timestamptz) RETURNS bigint
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
+    -- The partitions that may have a time in the future.
     v_ids uuid[] := ARRAY(
         SELECT p.id FROM queen.log_partitions p
         -- The partition row can be two seconds behind its last segment.
         WHERE greatest(p.last_write_at + interval '2 seconds', p.last_stamp, p.oldest_live_at, p.created_at) > p_now);
     v_segments bigint;
 BEGIN
+    -- 1. Update what depends on the old timestamps.
     PERFORM queen._repair_sink_pointers(v_ids, p_now), queen._record_future_arrivals(v_ids, p_now);
+    -- 2. Change the segments. original_created_at keeps the time that their ids encode.
     UPDATE queen.log_segments s
     SET created_at = p_now + f.rank * interval '1 microsecond',
         original_created_at = coalesce(s.original_created_at, s.created_at)
     FROM queen._future_segments(v_ids, p_now) f
     WHERE s.partition_id = f.partition_id AND s.base_offset = f.base_offset;
     GET DIAGNOSTICS v_segments = ROW_COUNT;
+    -- 3. Change the copies of their times: in the deduplication index, in compaction's tables and in the partition rows.
     UPDATE queen.log_txns t
     SET created_at = coalesce((
         SELECT s.created_at FROM queen.log_segments s
@@ -76,12 +80,13 @@ BEGIN
     INSERT INTO queen.log_timer_outcomes (job_hash, deliver_at, state, partition_id, "offset")
     SELECT queen._job_hash(future.tenant_id, future.queue,
         CASE WHEN queen._is_default_or_spread(part.name) THEN 'Default' ELSE part.name END, job.id),
-        queen._id_time(job.id), 'fired', future.partition_id, future.base_offset + job.number - 1
+        queen._id_time(job.id) AS deliver_at, 'fired' AS state, future.partition_id, future.base_offset + job.number - 1 AS "offset"
     FROM queen._future_segments(p_partition_ids, p_now) future
     JOIN queen.log_partitions part ON part.id = future.partition_id
     JOIN queen.log_segments segment
         ON segment.partition_id = future.partition_id AND segment.base_offset = future.base_offset AND segment.offsets IS NULL
     CROSS JOIN LATERAL unnest(segment.transaction_ids) WITH ORDINALITY job (id, number)
+    -- The id of an arrival begins with its time and ends with its position, which derives from its transaction's id.
     -- Other UUIDs have random bits in place of the position, which are almost never so low.
     WHERE queen._id_position(job.id) < queen._first_position(pg_current_xact_id()) AND queen._id_time(job.id) > p_now
     ORDER BY future.created_at -- a redriven job has its id again
@@ -92,7 +97,8 @@ END $$;
  * Moves each sink's pointer that lies in the future to just after the new timestamp of the last segment before it. Call
  * it before the segments are changed. This includes the pointers of other programs that hold a queue's messages.
  *
- * The next window of such a sink can begin before the previous one ended. The pointer notes that for its manifest.
+ * The next window of such a sink can begin before the previous one ended. The pointer notes that for its manifest, as rewound.
+ * ../sink/README.md describes pointers and windows.
  */
 CREATE OR REPLACE FUNCTION queen._repair_sink_pointers(p_partition_ids uuid[], p_now timestamptz) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
@@ -115,6 +121,7 @@ BEGIN
         WHERE p.at > p_now
         GROUP BY p.tenant_id, p.queue, p.sink, p.key
     )
+    -- tEnd keeps its form: microseconds since the epoch, or text.
     UPDATE queen.kv k
     SET value = k.value || jsonb_build_object('rewound', true, 'tEnd', CASE jsonb_typeof(k.value -> 'tEnd')
             WHEN 'number' THEN to_jsonb((extract(epoch FROM m.at) * 1000000)::bigint)

@@ -10,6 +10,7 @@ BEGIN
     SET next_due_at = least(l.next_due_at, p_now), lease_until = NULL, holder = NULL,
         last_start_at = CASE WHEN l.last_start_at > p_now THEN p_now ELSE l.last_start_at END,
         last_end_at = CASE WHEN l.last_end_at > p_now THEN p_now ELSE l.last_end_at END
+    -- The task has run in the future, or is due or claimed for longer than its period explains.
     WHERE greatest(l.last_start_at, l.last_end_at) > p_now
        OR l.next_due_at > p_now + queen._maintenance_period(l.period_ms) + interval '5 minutes'
        OR l.lease_until > p_now + queen._maintenance_lease_ms(l.period_ms, p_renews => false) * interval '1 ms';
@@ -52,6 +53,7 @@ BEGIN
     PERFORM queen._repair_cursor_times(p_now);
     -- The length of a hold is not stored. If it ends too early, the next job that is refused sets it again.
     PERFORM queen._lift_holds(h.queue_id, h.consumer_group) FROM queen.held_groups h WHERE h.last_set_at > p_now;
+    -- A lease keeps its length, and the stored position of the group's search is dropped.
     UPDATE queen.group_activity a
     SET last_active_at = p_now, leased_until = a.leased_until - (a.last_active_at - p_now), round_started_at = NULL,
         scan_held = NULL, scan_write_at = NULL, scan_stamp = NULL
@@ -92,6 +94,7 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._repair_other_times(p_now timestamptz) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
+    -- ids_recorded_from is the time since which a task's ids are in job_ids. NULL stands for the upgrade that added that table.
     UPDATE queen.queues q
     SET created_at = least(q.created_at, p_now),
         deleted_at = CASE WHEN q.deleted_at > p_now THEN p_now ELSE q.deleted_at END,
@@ -109,6 +112,7 @@ BEGIN
     -- The row does not show whether its time is that of a repetition, and an early check does no harm.
     UPDATE queen.job_checks k SET due_at = p_now, since = least(k.since, p_now)
     WHERE k.ctid = ANY (ARRAY(SELECT x.ctid FROM queen.job_checks x WHERE x.due_at > p_now AND isfinite(x.due_at) FOR UPDATE SKIP LOCKED));
+    -- A key keeps its time to live. A number whose key is older than p_now may be a counter, and is left alone.
     UPDATE queen.kv k
     SET expires_at = k.expires_at - (k.updated_at - p_now), updated_at = p_now, created_at = least(k.created_at, p_now)
     WHERE k.ctid = ANY (ARRAY(

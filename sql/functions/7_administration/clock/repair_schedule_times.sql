@@ -17,6 +17,7 @@ BEGIN
         EXCEPTION WHEN data_exception THEN
             v_next := date_trunc('second', p_now, 'UTC');
         END;
+        -- fire_at is NULL while a schedule is paused, and stays so.
         UPDATE queen.schedules s
         SET next_at = v_next, fire_at = CASE WHEN s.fire_at IS NOT NULL THEN v_next END,
             created_at = least(s.created_at, p_now), updated_at = least(s.updated_at, p_now),

@@ -28,19 +28,19 @@ CREATE OR REPLACE FUNCTION queen._compacted(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_segment record;
-    v_bases bigint[] := '{}'::bigint[];
+    v_bases bigint[] := '{}'::bigint[]; -- the segments to rewrite
     v_bytes bigint := 0;
     v_frames bigint := 0;
     v_siblings uuid[] := queen._spread_siblings(r_at.partition_id);
     v_max_frames integer := least(p_max_frames, 200000 / cardinality(v_siblings));
-    v_needed bigint[];
+    v_needed bigint[]; -- the offsets of tombstones that must stay
 BEGIN
     examined_to := greatest(r_at.compacted_to, p_from);
     examined := 0;
     untouched := 0;
     more := false;
-    -- Visit only dirty segments below compacted_to, and every segment above it. A loop, so that it can stop at the
-    -- limits.
+    -- Visit only dirty segments below compacted_to, and every segment above it. again marks the former, and due a segment
+    -- with an obsolete frame or an expired tombstone. A loop, so that it can stop at the limits.
     FOR r_segment IN
         (SELECT s.base_offset, s.end_offset, s.frames, s.bytes, true AS again,
                 d.obsolete OR d.created_at < coalesce(p_expire_before, 'infinity') AS due
@@ -52,8 +52,8 @@ BEGIN
            AND d.created_at <= coalesce(p_compact_until, 'infinity')
          ORDER BY d.base_offset)
         UNION ALL
-        (SELECT s.base_offset, s.end_offset, s.frames, s.bytes, false,
-                coalesce(d.obsolete OR d.created_at < coalesce(p_expire_before, 'infinity'), false)
+        (SELECT s.base_offset, s.end_offset, s.frames, s.bytes, false AS again,
+                coalesce(d.obsolete OR d.created_at < coalesce(p_expire_before, 'infinity'), false) AS due
          FROM queen.log_segments s
          LEFT JOIN queen.log_dirty d ON d.partition_id = s.partition_id AND d.base_offset = s.base_offset
          WHERE s.partition_id = r_at.partition_id AND s.base_offset >= examined_to
@@ -102,8 +102,9 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_segments queen.compacted_segment[];
 BEGIN
-    SELECT array_agg(ROW(segment.base_offset, segment.end_offset, segment.frames, segment.bytes, rebuilt.frames,
-        rebuilt.bytes, coalesce(rebuilt.payloads, '{}'),
+    SELECT array_agg(ROW(segment.base_offset, segment.end_offset,
+        segment.frames, segment.bytes, -- old_frames, old_bytes
+        rebuilt.frames, rebuilt.bytes, coalesce(rebuilt.payloads, '{}'),
         CASE WHEN segment.transaction_ids IS NOT NULL THEN queen._unless_all_null(rebuilt.txns) END,
         queen._unless_all_null(rebuilt.keys),
         CASE WHEN segment.trace_ids IS NOT NULL THEN rebuilt.traces END,
@@ -117,6 +118,7 @@ BEGIN
         SELECT x.gone FROM queen.log_dirty x WHERE x.partition_id = p_partition_id AND x.base_offset = chosen.base LIMIT 1
     ) dirty ON true
     CROSS JOIN LATERAL (
+        -- 4. Pack the kept frames into arrays again. slots and whole count all frames and payloads, for the check at the end.
         SELECT count(*) AS slots, count(frame.payload) AS whole,
                count(*) FILTER (WHERE frame.kept)::integer AS frames,
                coalesce(sum(octet_length(frame.payload) + coalesce(octet_length(frame.txn), 0)
@@ -133,15 +135,18 @@ BEGIN
                array_agg(frame.at) FILTER (WHERE frame.buried) AS buried_at,
                coalesce(bool_or(frame.kept AND frame.latest AND frame.dead), false) AS tombstones
         FROM (
+            -- 3. Decide which frames are kept.
             -- Array order is preserved, because the lateral lookup can only be a nested loop. If the bitmap of
             -- obsolete frames is present, only tombstones need the lookup.
             SELECT marked.*, newest."offset" = marked.at AS latest, burial.buried,
-                   NOT (marked.gone OR burial.buried OR marked.unsure AND coalesce(newest."offset" > marked.at, false)) AS kept
+                   NOT (marked.gone OR burial.buried OR (marked.unsure AND coalesce(newest."offset" > marked.at, false))) AS kept
             FROM (
+                -- 2. Mark the tombstones and the frames in the bitmap.
                 SELECT unpacked.*, queen._is_tombstone(unpacked.payload) AND unpacked.at NOT IN (SELECT unnest(p_needed)) AS dead,
                        dirty.gone IS NULL AS unsure,
                        dirty.gone IS NOT NULL AND get_bit(dirty.gone, (unpacked.at - segment.base_offset)::integer) = 1 AS gone
                 FROM (
+                    -- 1. Unpack the arrays into a row for each frame, with its offset (at).
                     SELECT u.payload, u.txn, u.key, u.trace, u.sub, u.headers,
                            coalesce(u.off, segment.base_offset + u.ord - 1) AS at
                     FROM unnest(segment.payloads, segment.transaction_ids, segment.keys, segment.trace_ids,
@@ -153,7 +158,7 @@ BEGIN
             LEFT JOIN LATERAL (
                 SELECT l."offset" FROM queen.log_keys l
                 WHERE l.partition_id = p_partition_id AND l.key = marked.key
-                  AND (marked.unsure OR marked.dead AND NOT marked.gone)
+                  AND (marked.unsure OR (marked.dead AND NOT marked.gone))
                 LIMIT 1
             ) newest ON true
             CROSS JOIN LATERAL (

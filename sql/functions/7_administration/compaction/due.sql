@@ -26,7 +26,7 @@ CREATE OR REPLACE FUNCTION queen._compaction_due(
 LANGUAGE sql STABLE AS $$
     SELECT h.head_offset >= coalesce(c.keyed_to, 0)
         OR c.due_at <= p_now
-        OR c.due_at IS NOT NULL AND (c.lag_seconds, c.grace_seconds) IS DISTINCT FROM (p_lag_seconds, p_grace_seconds)
+        OR (c.due_at IS NOT NULL AND (c.lag_seconds, c.grace_seconds) IS DISTINCT FROM (p_lag_seconds, p_grace_seconds))
         OR queen._has_stale_keys(c, h.log_start, h.head_offset)
     FROM queen.partition_head h
     LEFT JOIN queen.log_compaction c ON c.partition_id = p_partition_id

@@ -11,6 +11,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_gap record;
 BEGIN
+    -- There is nothing to do in a partition without any such records.
     IF NOT EXISTS (
         SELECT FROM queen.log_outcomes x WHERE x.partition_id = p_partition_id
         UNION ALL SELECT FROM queen.log_cancellations x WHERE x.partition_id = p_partition_id
@@ -23,6 +24,7 @@ BEGIN
     PERFORM queen._delete_outputs(array_agg(p_partition_id), array_agg(lower(u)), array_agg(upper(u)), p_group => NULL, p_max => NULL)
     FROM unnest(queen._unneeded_outputs(p_partition_id, p_offsets)) u;
     FOR r_gap IN SELECT lower(gap) AS first, upper(gap) AS below FROM unnest(p_offsets) gap LOOP
+        -- The job of a message goes on, and keeps its records, if it has a dead letter or has been redriven.
         DELETE FROM queen.log_cancellations d WHERE d.ctid = ANY (ARRAY(
             SELECT x.ctid FROM queen.log_cancellations x
             WHERE x.partition_id = p_partition_id AND x."offset" >= r_gap.first AND x."offset" < r_gap.below
@@ -40,7 +42,8 @@ BEGIN
                   AND run."offset" <= coalesce((
                       SELECT last_run."offset" FROM queen._outcome_at(p_partition_id, reader.consumer_group, r_gap.below - 1) last_run
                   ), r_gap.below - 1)
-                  AND (coalesce(run.first_offset, run."offset") >= r_gap.first AND run."offset" < r_gap.below OR (
+                  -- Either the run lies within the gap, or the first stored message from its start on lies after its end.
+                  AND ((coalesce(run.first_offset, run."offset") >= r_gap.first AND run."offset" < r_gap.below) OR (
                       SELECT first_stored.at > run."offset"
                       FROM queen._message_offsets(p_partition_id, reader.consumer_group,
                           coalesce(run.first_offset, run."offset"), 1) first_stored))
@@ -62,11 +65,13 @@ DECLARE
         SELECT c.consumer_group FROM queen.log_consumers c WHERE c.partition_id = p_partition_id AND queen._conflates(v_queue_id, c.consumer_group));
 BEGIN
     RETURN (
+        -- The offsets of the shared outputs of the runs at both ends of each gap. Only those runs can reach beyond it.
         WITH shared AS (
             SELECT DISTINCT outcome.replaced_by AS at
             FROM unnest(v_groups) group_name, unnest(p_removed) gap, unnest(ARRAY[lower(gap), upper(gap) - 1]) edge,
                 queen._outcome_at(p_partition_id, group_name, edge) outcome
             WHERE outcome.replaced_by BETWEEN outcome.first_offset AND outcome."offset")
+        -- + and - are the union and difference of multiranges, and _just is the range of one offset.
         SELECT p_removed + coalesce(range_agg(queen._just(shared.at)), '{}')
             -- An output stays while one of the jobs that share it is still stored.
             - coalesce(range_agg(queen._just(shared.at)) FILTER (WHERE EXISTS (

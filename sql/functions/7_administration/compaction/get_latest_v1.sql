@@ -41,10 +41,12 @@ BEGIN
     CROSS JOIN LATERAL queen._latest_segment(p.id, p_key) s
     ORDER BY s.created_at DESC NULLS LAST
     LIMIT 1;
+    -- The last occurrence of the key in the segment is the newest.
     v_pos := (array_positions(r_seg.keys, p_key))[cardinality(array_positions(r_seg.keys, p_key))];
     IF v_pos IS NULL OR queen._is_tombstone(r_seg.payloads[v_pos]) IS NOT FALSE THEN
         RETURN;
     END IF;
+    -- _messages unpacks a segment, and is given one that consists of only this frame.
     RETURN QUERY
     SELECT m.id, m.transaction_id, queen._partition_name(r_seg.partition_id), r_seg.partition_id, m.at, m.payload,
            m.key, r_seg.created_at

@@ -49,6 +49,7 @@ BEGIN
 
     -- A single statement, so that every part sees the key index as it was before this batch.
     WITH frame AS MATERIALIZED (
+        -- The keyed frames of the batch, with their offsets (at). One is obsolete if the batch has a later one of its key.
         SELECT f.key, f.at, f.base_offset, f.dead,
             lead(f.at) OVER (PARTITION BY f.key ORDER BY f.at) IS NOT NULL AS obsolete
         FROM (
@@ -63,6 +64,7 @@ BEGIN
             OFFSET 0 -- evaluate here, to keep payloads out of the sort
         ) f
     ), latest AS MATERIALIZED (
+        -- The last frame of each key in the batch, and the key's row in the index if it has one (row, old_at, old_base).
         SELECT f.key, f.at, f.base_offset, f.dead, k.row, k.at AS old_at, k.base_offset AS old_base
         FROM frame f
         LEFT JOIN LATERAL (
@@ -87,9 +89,11 @@ BEGIN
         SELECT y.base_offset, bool_or(y.obsolete) AS obsolete, bool_or(NOT y.obsolete) AS tombstones,
             array_agg(y.at) FILTER (WHERE y.obsolete) AS gone
         FROM (
+            -- A segment becomes dirty by an obsolete frame or a final tombstone in the batch,
             SELECT f.base_offset, f.at, f.obsolete FROM frame f WHERE f.obsolete OR f.dead
             UNION ALL
-            SELECT l.old_base, l.old_at, true FROM latest l WHERE l.old_at < l.at AND l.old_base >= r_head.log_start
+            -- or by an earlier frame that the batch has superseded.
+            SELECT l.old_base, l.old_at, true AS obsolete FROM latest l WHERE l.old_at < l.at AND l.old_base >= r_head.log_start
         ) y
         GROUP BY y.base_offset
     ) x
@@ -110,6 +114,8 @@ END $$;
 
 /*
  * Returns a bitmap with one bit per offset of a segment, set for p_offsets, which must be within the segment.
+ *
+ * For example, the offsets 11 and 13 in a segment from 10 to 14 give 01010.
  *
  * Bounds:    1000 bits.
  */
@@ -161,5 +167,5 @@ END $$;
  */
 CREATE OR REPLACE FUNCTION queen._is_tombstone(p_payload text) RETURNS boolean
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
-    SELECT p_payload = 'null' OR octet_length(p_payload) BETWEEN 5 AND 64 AND btrim(p_payload, E' \t\n\r') = 'null'
+    SELECT p_payload = 'null' OR (octet_length(p_payload) BETWEEN 5 AND 64 AND btrim(p_payload, E' \t\n\r') = 'null')
 $$;

@@ -31,12 +31,14 @@ BEGIN
         SELECT p.last_write_at INTO v_due
         FROM queen.log_partitions p
         WHERE p.queue_id = r_queue.id AND p.last_write_at >= r_queue.scanned_to AND p.last_write_at < v_before
+          -- -infinity leaves out the partitions that are due only by the passing of time, which log_compact_due_v1 finds by due_at.
           AND (SELECT d.due FROM queen._compaction_due(p.id, r_queue.lag, r_queue.grace, '-infinity') d)
         ORDER BY p.last_write_at
         LIMIT 1;
         IF least(v_due, v_before) > r_queue.scanned_to THEN
             PERFORM queen._store_maintenance_position('compaction', r_queue.id, r_queue.settings, least(v_due, v_before));
             r_out.worked := r_out.worked + 1;
+            -- Another call is needed only if the limit on partitions has ended the range.
             r_out.done := r_out.done AND (v_due IS NOT NULL OR v_before = v_horizon);
         END IF;
     END LOOP;

@@ -14,11 +14,13 @@ SET search_path = queen, pg_catalog, pg_temp
 AS $$
     WITH compacted AS MATERIALIZED (
         SELECT q.* FROM queen._compacted_queues() q
+        -- A session of the default tenant (the id that ends in 1) maintains the queues of all tenants.
         WHERE q.tenant_id = (SELECT queen._current_tenant())
            OR (SELECT queen._sees_all_tenants() OR queen._current_tenant() = '00000000-0000-0000-0000-000000000001')
     )
     SELECT c.id
     FROM (
+        -- The partitions that were written since their queue's position.
         -- OFFSET 0 keeps each lookup on its index; a join could read the partitions of all queues.
         SELECT p.id, q.lag, q.grace
         FROM compacted q
@@ -29,6 +31,7 @@ AS $$
         ) p
         WHERE p.id > coalesce(p_after, '00000000-0000-0000-0000-000000000000')
         UNION
+        -- Those that have become due by the passing of time.
         SELECT d.partition_id, q.lag, q.grace
         FROM queen.log_compaction d
         CROSS JOIN LATERAL (

@@ -33,6 +33,7 @@ DECLARE
 BEGIN
     PERFORM queen._require_whole_server();
     PERFORM queen._require_read_committed();
+    -- longest_lag and longest_grace include the time for which a Kafka topic spares its recent messages.
     SELECT h.log_start, h.head_offset, q.min_compaction_lag_seconds AS lag,
         q.delete_retention_seconds AS grace, l.lag AS longest_lag, l.grace AS longest_grace INTO r_rule
     FROM queen.partition_head h
@@ -46,6 +47,7 @@ BEGIN
             -- Use a larger batch: indexing blocks no push, and a frequent key is written only once per batch.
             r_out := queen._index_keys(p_partition_id, v_max * 3);
         ELSE
+            -- Each of these returns NULL if it has done nothing, and the next one is then tried.
             r_out := queen._merge_next_emptied(p_partition_id);
             IF r_out.done IS NULL THEN
                 r_out := queen._rewrite_segments(p_partition_id, r_rule.lag, r_rule.grace, v_max, v_now);
@@ -99,6 +101,7 @@ BEGIN
     FROM queen.partition_head h
     JOIN queen.log_compaction c ON c.partition_id = h.id
     WHERE h.id = p_partition_id;
+    -- Find the oldest segment with an obsolete frame, and the oldest with a tombstone. The newest segment is never rewritten.
     SELECT min(d.created_at) FILTER (WHERE d.obsolete) AS obsolete,
         min(d.created_at) FILTER (WHERE d.tombstones) AS tombstones INTO r_due
     FROM queen.log_dirty d

@@ -58,7 +58,8 @@ DECLARE
     v_rows integer := 0;
     v_next bigint;
 BEGIN
-    -- A run is either one segment with messages, or all the empty ones after it. Its offsets must fit an integer.
+    -- A run is either one segment with messages, or all the empty ones after it. frames_so_far stays the same across
+    -- those, which groups them. The length of a run must fit an integer, so it also ends at each multiple of a billion.
     FOR r_run IN
         SELECT count(*) AS segments, min(x.base_offset) AS first, max(x.end_offset) AS last,
                sum(x.orig_bytes) AS orig_bytes, max(x.cum_bytes) AS cum_bytes
@@ -66,6 +67,7 @@ BEGIN
             SELECT s.base_offset, s.end_offset, s.frames, s.orig_bytes, s.cum_bytes,
                    sum(s.frames) OVER (ORDER BY s.base_offset ROWS UNBOUNDED PRECEDING) AS frames_so_far
             FROM queen.log_segments s
+            -- Begin with the segment before p_from, which may be empty too.
             WHERE s.partition_id = p_partition_id AND s.base_offset < p_before AND s.base_offset >= coalesce((
                 SELECT b.base_offset FROM queen.log_segments b
                 WHERE b.partition_id = p_partition_id AND b.base_offset >= v_start AND b.base_offset < p_from
@@ -77,6 +79,7 @@ BEGIN
         v_rows := v_rows + r_run.segments;
         v_next := greatest(v_next, r_run.last + 1);
         CONTINUE WHEN r_run.segments = 1;
+        -- The first segment of the run takes over the offsets and byte counts of the others.
         DELETE FROM queen.log_segments s
         WHERE s.partition_id = p_partition_id AND s.base_offset > r_run.first AND s.base_offset <= r_run.last;
         UPDATE queen.log_segments s
@@ -85,7 +88,8 @@ BEGIN
         WHERE s.partition_id = p_partition_id AND s.base_offset = r_run.first;
         DELETE FROM queen.log_dirty d
         WHERE d.partition_id = p_partition_id AND d.base_offset BETWEEN r_run.first AND r_run.last;
-        -- _prune_times misses the rows that were added when their segments were already empty.
+        -- _prune_times misses the rows that were added when their segments were already empty. The last row stays,
+        -- because it tells how far the partition has been indexed.
         DELETE FROM queen.log_times t
         WHERE t.partition_id = p_partition_id AND t.next_offset > r_run.first AND t.next_offset <= r_run.last + 1
           AND t.first_offset >= r_run.first

@@ -27,6 +27,7 @@ BEGIN
         SELECT h.id, coalesce(c.keyed_to, 0) AS keyed_to
         FROM queen.partition_head h
         LEFT JOIN LATERAL (SELECT x.keyed_to FROM queen.log_compaction x WHERE x.partition_id = h.id OFFSET 0) c ON true
+        -- The partitions that have messages, and among them unindexed ones or a dirty segment.
         WHERE r_queue.cleanup_policy <> 'delete' AND h.queue_id = r_queue.id AND h.head_offset >= h.log_start
           AND (h.head_offset >= coalesce(c.keyed_to, 0)
             OR (SELECT true FROM queen.log_dirty d WHERE d.partition_id = h.id AND d.base_offset >= h.log_start LIMIT 1))
@@ -50,6 +51,9 @@ END $$;
  * Counts what compaction would remove from a partition. The key index ends at p_keyed_to, so below that it reads only the
  * segments that are dirty or would become so.
  *
+ * p_from is the offset below which retention deletes everything, or NULL. In the result, tombstones and unread are parts of
+ * messages, later counts the frames that cannot be removed yet, and clipped means that a limit was reached.
+ *
  * Bounds:    twice p_max_frames messages or p_max_bytes, in whole segments.
  */
 CREATE OR REPLACE FUNCTION queen._preview_compacted(
@@ -68,6 +72,7 @@ DECLARE
     r_preview queen._compaction_preview;
 BEGIN
     p_from := greatest(p_from, r_limits.log_start);
+    -- The keyed segments that are not in the key index yet. fits is true for those that begin within the limits.
     WITH unindexed AS MATERIALIZED (
         SELECT s.base_offset, s.frames, s.bytes,
             sum(s.frames) OVER w - s.frames < p_max_frames AND sum(s.bytes) OVER w - s.bytes < p_max_bytes AS fits
@@ -77,6 +82,7 @@ BEGIN
         WINDOW w AS (ORDER BY s.base_offset ROWS UNBOUNDED PRECEDING)
         ORDER BY s.base_offset LIMIT p_max_frames + 1
     ), indexed AS MATERIALIZED (
+        -- The indexed segments that are dirty, or hold the newest indexed frame of a key that occurs in unindexed.
         SELECT b.base_offset, s.frames, s.bytes,
             sum(s.frames) OVER w - s.frames < p_max_frames AND sum(s.bytes) OVER w - s.bytes < p_max_bytes AS fits
         FROM (
@@ -97,8 +103,9 @@ BEGIN
     ), examined AS MATERIALIZED (
         SELECT * FROM unindexed UNION ALL SELECT * FROM indexed
     ), frame AS (
-        SELECT f.*, lead(f.at) OVER (PARTITION BY f.key ORDER BY f.at) IS NOT NULL OR f.at < p_keyed_to AND (
-            SELECT k."offset" > f.at FROM queen.log_keys k WHERE k.partition_id = p_partition_id AND k.key = f.key) IS TRUE AS is_replaced
+        -- Their keyed frames. One is replaced if a later one here has its key, or the index has a later offset for it.
+        SELECT f.*, lead(f.at) OVER (PARTITION BY f.key ORDER BY f.at) IS NOT NULL OR (f.at < p_keyed_to AND (
+            SELECT k."offset" > f.at FROM queen.log_keys k WHERE k.partition_id = p_partition_id AND k.key = f.key) IS TRUE) AS is_replaced
         FROM (
             SELECT u.key COLLATE "C" AS key, coalesce(u.off, s.base_offset + u.ord - 1) AS at, queen._is_tombstone(u.payload) AS is_tombstone,
                 octet_length(u.payload) + coalesce(octet_length(u.txn), 0) + octet_length(u.key) + coalesce(octet_length(u.headers), 0) AS bytes,
@@ -112,12 +119,14 @@ BEGIN
     )
     SELECT * INTO r_preview
     FROM (
-        SELECT count(*) FILTER (WHERE x.is_due), count(*) FILTER (WHERE x.is_due AND NOT f.is_replaced),
-            count(*) FILTER (WHERE x.is_due AND f.at > v_slowest), sum(f.bytes) FILTER (WHERE x.is_due), count(*) FILTER (WHERE NOT x.is_due)
+        SELECT count(*) FILTER (WHERE x.is_due) AS messages, count(*) FILTER (WHERE x.is_due AND NOT f.is_replaced) AS tombstones,
+            count(*) FILTER (WHERE x.is_due AND f.at > v_slowest) AS unread, sum(f.bytes) FILTER (WHERE x.is_due) AS bytes,
+            count(*) FILTER (WHERE NOT x.is_due) AS later
         FROM frame f, LATERAL (SELECT f.is_old AND (f.is_replaced OR f.has_expired)) x (is_due)
         WHERE f.is_replaced OR f.is_tombstone
     ) removed, (
-        SELECT coalesce(sum(e.frames), 0), coalesce(sum(e.bytes), 0), bool_or(NOT e.fits) FROM examined e
+        SELECT coalesce(sum(e.frames), 0) AS frames_read, coalesce(sum(e.bytes), 0) AS bytes_read, bool_or(NOT e.fits) AS clipped
+        FROM examined e
     ) cost;
     RETURN r_preview;
 END $$;

@@ -40,7 +40,8 @@ BEGIN
     WHERE d.partition_id = p_partition_id AND d.base_offset < r_head.log_start AND d.ctid = ANY (ARRAY(
         SELECT x.ctid FROM queen.log_dirty x WHERE x.partition_id = p_partition_id AND x.base_offset < r_head.log_start
         ORDER BY x.base_offset LIMIT p_max_rows));
-    -- A pass is complete only up to the log start at which it began.
+    -- A pass is complete only up to the log start at which it began. A full batch means that it continues, and a
+    -- NULL in r_at.prune_after that it began with this call.
     UPDATE queen.log_compaction c
     SET prune_after = CASE WHEN r_seen.seen = p_max_rows THEN r_seen.last END,
         prune_start = CASE WHEN r_at.prune_after IS NULL THEN r_head.log_start ELSE c.prune_start END,
@@ -63,5 +64,5 @@ CREATE OR REPLACE FUNCTION queen._has_stale_keys(
 ) RETURNS boolean
 LANGUAGE sql IMMUTABLE AS $$
     SELECT r_at.prune_after IS NOT NULL
-        OR p_log_start > r_at.pruned_to AND (p_log_start - r_at.pruned_to) * 2 >= p_head + 1 - p_log_start
+        OR (p_log_start > r_at.pruned_to AND (p_log_start - r_at.pruned_to) * 2 >= p_head + 1 - p_log_start)
 $$;

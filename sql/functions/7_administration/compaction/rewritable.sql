@@ -12,10 +12,10 @@ CREATE OR REPLACE FUNCTION queen._rewritable(
 ) RETURNS queen.compacted_segment[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_held text[];
+    v_held text[]; -- the groups whose cursors this call has locked
     v_last bigint := (SELECT max(u.end_offset) FROM unnest(p_segments) u);
-    v_first_kept bigint;
-    v_free bigint[];
+    v_first_kept bigint; -- the first segment that cannot be written
+    v_free bigint[]; -- the bases of those that can
 BEGIN
     v_held := ARRAY(
         SELECT c.consumer_group FROM queen.log_consumers c
@@ -29,14 +29,16 @@ BEGIN
         JOIN queen.log_segments s ON s.partition_id = p.id AND s.base_offset = u.base_offset
         WHERE p.id = p_partition_id AND s.base_offset >= p.log_start
           AND s.base_offset < queen._newest_base(p.id, p.log_start)
-          AND s.frames = u.old_frames AND s.bytes = u.old_bytes
+          AND s.frames = u.old_frames AND s.bytes = u.old_bytes -- unchanged since it was read
+          -- No cursor that has yet to pass the segment is locked by another session, or has a lease (worker_id) that reaches it.
           AND NOT EXISTS (
               SELECT FROM queen.log_consumers c
               WHERE c.partition_id = p.id AND c.committed < u.end_offset
                 AND (c.consumer_group <> ALL (v_held)
-                     OR c.worker_id IS NOT NULL AND c.lease_expires_at > clock_timestamp()
-                     AND c.batch_end >= u.base_offset)));
+                     OR (c.worker_id IS NOT NULL AND c.lease_expires_at > clock_timestamp()
+                         AND c.batch_end >= u.base_offset))));
     v_first_kept := (SELECT min(u.base_offset) FROM unnest(p_segments) u WHERE u.base_offset <> ALL (v_free));
+    -- After a segment that stays, none may lose a tombstone, because the earlier one may hold a value that the tombstone deletes.
     RETURN ARRAY(
         SELECT u FROM unnest(p_segments) u
         WHERE u.base_offset = ANY (v_free)

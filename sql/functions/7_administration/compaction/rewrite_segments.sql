@@ -26,8 +26,9 @@ DECLARE
     r_new record;
     r_limits record;
     r_out queen.compact_row;
-    v_done queen.compacted_segment[];
+    v_done queen.compacted_segment[]; -- those of the new segments that pass the recheck, and are written
 BEGIN
+    -- 1. Build the new segments without locks. r_new.segments is NULL if none of those examined needs a rewrite.
     SELECT * INTO r_at FROM queen.log_compaction c WHERE c.partition_id = p_partition_id;
     r_limits := queen._compaction_limits(p_partition_id, p_lag_seconds, p_grace_seconds, p_now);
     r_new := queen._compacted(r_at, r_limits.log_start, r_limits.upto, r_limits.compact_until, r_limits.expire_before,
@@ -36,6 +37,7 @@ BEGIN
         RETURN NULL;
     END IF;
 
+    -- 2. Take the locks.
     IF r_new.segments IS NOT NULL THEN
         PERFORM FROM queen.log_partitions p WHERE p.id = p_partition_id FOR NO KEY UPDATE;
         -- A session that is creating a cursor holds FOR KEY SHARE. Waiting for it would block pushes.
@@ -47,6 +49,7 @@ BEGIN
     IF NOT queen._try_lock_compaction(p_partition_id) THEN
         RETURN NULL;
     END IF;
+    -- 3. Write the segments, and delete what referred to the removed frames.
     IF r_new.segments IS NOT NULL THEN
         v_done := queen._rewritable(p_partition_id, r_new.segments);
         UPDATE queen.log_segments s
@@ -59,10 +62,12 @@ BEGIN
             queen._forget_compacted(p_partition_id, (
                 SELECT range_agg(queen._missing_offsets(d.base_offset, d.end_offset, d.offsets)) FROM unnest(v_done) d
                 WHERE d.frames < d.old_frames));
+        -- A key leaves the index with its final tombstone, unless it has a newer frame by now.
         DELETE FROM queen.log_keys k
         USING (SELECT u.key, u.at FROM unnest(v_done) d CROSS JOIN LATERAL unnest(d.buried, d.buried_at) u (key, at)) g
         WHERE k.partition_id = p_partition_id AND k.key = g.key AND k."offset" = g.at;
-        -- A segment stays dirty if another step has marked more frames obsolete since it was built.
+        -- A segment stays dirty if another step has marked more frames obsolete since it was built, which changes gone.
+        -- Otherwise its row remains only for the final tombstones that it still has.
         UPDATE queen.log_dirty x SET obsolete = false, tombstones = true
         FROM unnest(v_done) d
         WHERE x.partition_id = p_partition_id AND x.base_offset = d.base_offset AND d.tombstones
@@ -71,11 +76,12 @@ BEGIN
         USING unnest(v_done) d
         WHERE x.partition_id = p_partition_id AND x.base_offset = d.base_offset AND NOT d.tombstones
           AND x.gone IS NOT DISTINCT FROM d.gone;
-        -- _merge_next_emptied does not return to the segments that it has passed.
+        -- _merge_next_emptied does not return to the segments that it has passed, so merge each with its two neighbors (3 rows).
         PERFORM queen._merge_emptied(p_partition_id, d.base_offset, c.merged_to, 3)
         FROM queen.log_compaction c, unnest(v_done) d
         WHERE c.partition_id = p_partition_id AND d.frames = 0 AND d.base_offset < c.merged_to;
     END IF;
+    -- 4. Record the progress. worked counts the examined segments, without the skipped ones.
     UPDATE queen.log_compaction c SET compacted_to = greatest(c.compacted_to, r_new.examined_to), key_steps = 0
     WHERE c.partition_id = p_partition_id;
     SELECT r_new.untouched + coalesce(sum(d.old_frames), 0), r_new.untouched + coalesce(sum(d.frames), 0)

@@ -7,9 +7,10 @@
 CREATE OR REPLACE FUNCTION queen._spared_limits(r_queue queen.queues)
 RETURNS TABLE (seconds integer, bytes bigint, lag integer, grace integer)
 LANGUAGE sql STABLE AS $$
-    SELECT s.seconds, coalesce((r_queue.kafka_settings ->> 'segment.bytes')::bigint, 1073741824),
-           greatest(r_queue.min_compaction_lag_seconds, s.seconds),
-           least(r_queue.delete_retention_seconds::bigint + s.seconds, 2147483647)::integer
+    -- Kafka's defaults are 1 GiB for segment.bytes and 7 days for segment.ms. 2147483647 is the largest integer.
+    SELECT s.seconds, coalesce((r_queue.kafka_settings ->> 'segment.bytes')::bigint, 1073741824) AS bytes,
+           greatest(r_queue.min_compaction_lag_seconds, s.seconds) AS lag,
+           least(r_queue.delete_retention_seconds::bigint + s.seconds, 2147483647)::integer AS grace
     FROM (
         SELECT CASE WHEN r_queue.kafka_settings ?| '{cleanup.policy,segment.ms,segment.bytes}'
             THEN least(ceil(least(coalesce((r_queue.kafka_settings ->> 'segment.ms')::numeric, 604800000),
@@ -39,6 +40,7 @@ DECLARE
     v_middle bigint;
     r_segment record;
 BEGIN
+    -- The bytes at that time are those before the first segment since then, or all if there has been no push since.
     SELECT h.log_start, h.head_offset + 1, coalesce((
         SELECT s.cum_bytes - s.orig_bytes FROM queen.log_segments s
         WHERE s.partition_id = h.id AND h.head_stamp > p_at

@@ -55,6 +55,7 @@ BEGIN
             LEFT JOIN queen.log_compaction c ON c.partition_id = p.id
             WHERE p.id = ANY (p_siblings)
         )
+        -- The tombstones whose key has an older message in a sibling's key index.
         -- OFFSET 0 keeps the joins as key lookups when the statistics are out of date.
         SELECT t.at FROM tombstone t
         WHERE EXISTS (
@@ -66,6 +67,8 @@ BEGIN
                 WHERE x.partition_id = p.id AND x.base_offset = k.base_offset OFFSET 0) s
             WHERE k.base_offset >= p.log_start AND s.created_at <= t.created_at)
         UNION ALL
+        -- Those whose key occurs in a sibling's unindexed segments. Such keys are added with a NULL offset, so a group with a NULL is a
+        -- match.
         SELECT unnest(array_agg(x.at) FILTER (WHERE x.at IS NOT NULL))
         FROM (
             SELECT t.key, t.at FROM tombstone t

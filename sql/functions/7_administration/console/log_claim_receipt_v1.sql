@@ -15,11 +15,12 @@ DECLARE
     v_is_claimed boolean;
     r_receipt queen.console_receipts;
 BEGIN
+    -- Steps count from 0, so a later one finds no receipt only if that has expired.
     INSERT INTO queen.console_receipts AS c (tenant_id, dialog_id, step, state)
     VALUES (v_tenant, p_dialog_id, p_step, CASE WHEN p_step = 0 THEN 'running' ELSE 'unknown' END)
     ON CONFLICT (tenant_id, dialog_id) DO UPDATE
     SET step = p_step, state = 'running', outcome = NULL, updated_at = clock_timestamp()
-    WHERE c.step < p_step OR c.step = p_step AND c.state = 'refused';
+    WHERE c.step < p_step OR (c.step = p_step AND c.state = 'refused');
     v_is_claimed := FOUND;
     SELECT * INTO r_receipt FROM queen.console_receipts c WHERE c.tenant_id = v_tenant AND c.dialog_id = p_dialog_id;
     DELETE FROM queen.console_receipts c WHERE c.ctid = ANY (ARRAY(

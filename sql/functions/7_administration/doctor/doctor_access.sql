@@ -17,6 +17,8 @@ $$;
 -- Reports privileges that the queen_* roles are missing, and privileges that no role should have.
 CREATE OR REPLACE FUNCTION queen._doctor_grants() RETURNS SETOF queen.doctor_row
 LANGUAGE sql STABLE AS $$
+    -- Each role with each routine that it should be able to call. held: it may execute it. enters: it may use the schema. known: it has
+    -- any such privilege in this database.
     WITH own AS (
         SELECT
             r.oid, r.rolname, g.routine, h.held, h.enters,
@@ -67,6 +69,7 @@ LANGUAGE sql STABLE AS $$
         format('REVOKE EXECUTE ON ROUTINE %s FROM PUBLIC;', p.oid::regprocedure)
     FROM pg_catalog.pg_proc p
     CROSS JOIN LATERAL pg_catalog.aclexplode(coalesce(p.proacl, pg_catalog.acldefault('f', p.proowner))) a
+    -- The grantee 0 is PUBLIC. Functions that belong to another extension are left out.
     WHERE p.pronamespace = 'queen'::regnamespace AND a.grantee = 0
       AND NOT EXISTS (
           SELECT FROM pg_catalog.pg_depend e

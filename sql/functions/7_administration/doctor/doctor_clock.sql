@@ -13,6 +13,7 @@ LANGUAGE sql VOLATILE AS $$
             ceil(extract(epoch FROM t.at - clock_timestamp())), queen._utc(t.at)),
         'SELECT queen.repair_clock_v1();'
     FROM (
+        -- The latest recorded time: of the clock itself, of a sink's pointer, or of the last write to any queue.
         SELECT queen._clamp_time(greatest(queen._latest_clock(), (SELECT max(a.archived_until) FROM queen.sink_queues a), (
             SELECT max((SELECT queen._last_write(p.last_write_at, p.last_stamp) FROM queen.log_partitions p
                 WHERE p.queue_id = q.id ORDER BY p.last_write_at DESC LIMIT 1))

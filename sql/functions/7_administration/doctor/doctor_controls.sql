@@ -13,6 +13,7 @@ LANGUAGE sql VOLATILE AS $$
                 g.name, queen._tenant_argument(q)) END
     FROM queen.queues q
     CROSS JOIN LATERAL (
+        -- The pause of the whole queue, those of its groups, and the resets, which pause a group while they last.
         SELECT NULL AS consumer_group, q.paused_at, false AS is_reset
         UNION ALL
         SELECT c.consumer_group, c.paused_at, false FROM queen.group_controls c WHERE c.queue_id = q.id

@@ -16,5 +16,5 @@ LANGUAGE sql VOLATILE AS $$
     CROSS JOIN LATERAL (SELECT d.failed_at FROM queen.log_dlq d WHERE d.queue_id = task_queue.id ORDER BY d.failed_at LIMIT 1) oldest
     WHERE stats.stat_type = 'queue' AND stats.dead_letter_messages > 0
       AND task_queue.kind = 'task' AND task_queue.deleted_at IS NULL AND (p_tenant_id IS NULL OR task_queue.tenant_id = p_tenant_id)
-      AND (stats.dead_letter_messages >= 1000 OR kept.for_ever AND oldest.failed_at < clock_timestamp() - interval '30 days')
+      AND (stats.dead_letter_messages >= 1000 OR (kept.for_ever AND oldest.failed_at < clock_timestamp() - interval '30 days'))
 $$;

@@ -28,6 +28,8 @@ LANGUAGE sql VOLATILE AS $$
             CASE WHEN NOT (s.may_crash AND s.batch_expired) THEN
                 queen._dead_letter_statement(s.queue, s.consumer_group, s.partition, o.at) END)
     FROM (
+        -- may_crash: the deliveries have ended without a reported failure, and no maxDeliveries stops them. batch_expired: the lease has
+        -- expired on several messages, so it is not known which is at fault.
         SELECT c.*, q AS queue, p.name AS partition,
             c.worker_id IS NOT NULL AND c.batch_retry_count = 0
                 AND (queen._group_policy(q, c.consumer_group)).max_deliveries = 0 AS may_crash,
@@ -43,6 +45,7 @@ LANGUAGE sql VOLATILE AS $$
         LIMIT 100
     ) s
     CROSS JOIN LATERAL (
+        -- The offset of the message: the last of a conflated batch, and otherwise the group's next.
         SELECT CASE WHEN queen._conflates((s.queue).id, s.consumer_group) THEN s.attempt_end ELSE (
             SELECT n.at FROM queen.log_partitions p
             CROSS JOIN LATERAL queen._message_offsets(p.id, s.consumer_group,

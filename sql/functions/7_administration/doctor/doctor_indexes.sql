@@ -53,6 +53,7 @@ LANGUAGE sql STABLE AS $$
             -- A TOAST table is never analyzed.
             (CASE WHEN large.of_toast THEN greatest(relation.reltuples, stats.n_live_tup + stats.n_dead_tup)
                 ELSE greatest(relation.reltuples, 0) + stats.n_mod_since_analyze + stats.n_dead_tup END)::bigint
+                -- An entry has about 16 bytes of overhead. attlen is -1 for a column of variable length.
                 * (16 + sum(coalesce(nullif(a.attlen, -1), w.avg_width, 200))) AS needed
         FROM pg_catalog.pg_attribute a
         LEFT JOIN pg_catalog.pg_attribute t ON t.attrelid = stats.relid AND t.attnum = (large.entry).indkey[a.attnum - 1]

@@ -15,7 +15,9 @@ LANGUAGE sql VOLATILE AS $$
     FROM queen.queues q
     CROSS JOIN LATERAL (SELECT queen._shares_log(q) AS shares OFFSET 0) k
     WHERE q.kind = 'task' AND q.deleted_at IS NULL AND (p_tenant_id IS NULL OR q.tenant_id = p_tenant_id)
-      AND (k.shares OR NOT q.records_completions AND (
+      -- It shares a log. Or no task has defined it (records_completions), and none of the groups that have popped, apart
+      -- from feeds, is one that workers use.
+      AND (k.shares OR (NOT q.records_completions AND (
         SELECT bool_and(a.consumer_group NOT IN ('__QUEUE_MODE__', 'tasks')) FROM queen.group_activity a
-        WHERE a.queue_id = q.id AND a.popped_at IS NOT NULL AND NOT starts_with(a.consumer_group, queen._feed_group(''))))
+        WHERE a.queue_id = q.id AND a.popped_at IS NOT NULL AND NOT starts_with(a.consumer_group, queen._feed_group('')))))
 $$;

@@ -14,6 +14,7 @@ LANGUAGE sql VOLATILE AS $$
         queen._describe_lease(lease.worker_name, lease.lease_acquired_at, lease.lease_expires_at,
             nullif(lease.reason, 'deliveries'), blocked.at),
         CASE WHEN lease.is_stuck THEN queen._dead_letter_statement(lease.queue, lease.consumer_group, lease.partition, blocked.at)
+        -- A seek to the group's own position ends the lease. The group of a task cannot be moved, so its lease is released by an ack.
         WHEN queen._is_task_group((lease.queue).id, lease.consumer_group)
             THEN format('SELECT * FROM queen.log_ack_upto_v1(%L, %L, %L, ''{%s}'', p_ok => false);', ARRAY[lease.partition_id],
                 ARRAY[lease.consumer_group], ARRAY[lease.worker_id], lease.batch_end)
@@ -23,6 +24,7 @@ LANGUAGE sql VOLATILE AS $$
     FROM (
         SELECT busy.*, live AS queue, part.name AS partition,
             greatest(busy.committed + 1, part.log_start) AS next_offset, stuck.reason,
+            -- The reason deliveries is left to _doctor_deliveries.
             (stuck.reason <> 'deliveries') IS TRUE AS is_stuck
         FROM queen._busy_cursors(statement_timestamp()) busy
         CROSS JOIN LATERAL (SELECT * FROM queen.log_partitions x WHERE x.id = busy.partition_id OFFSET 0) part
@@ -34,6 +36,7 @@ LANGUAGE sql VOLATILE AS $$
         LIMIT 100
     ) lease
     CROSS JOIN LATERAL (
+        -- The message that the worker is handling: the last of a conflated batch, and otherwise the group's next.
         SELECT CASE WHEN lease.lease_conflated THEN lease.batch_end ELSE coalesce((
             SELECT n.at FROM queen._message_offsets(lease.partition_id, lease.consumer_group, lease.next_offset, 1) n),
             lease.next_offset) END AS at

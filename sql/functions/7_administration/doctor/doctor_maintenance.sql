@@ -40,6 +40,7 @@ LANGUAGE sql VOLATILE AS $$
             '= clock_timestamp() WHERE task = %L;', l.task)
     FROM queen.maintenance_leases l
     WHERE l.enabled AND l.task NOT LIKE 'sink:%' AND coalesce(l.lease_until <= clock_timestamp(), true)
+      -- It is overdue by p_late and by two periods. A period counts as at most a year.
       AND l.next_due_at < clock_timestamp() - greatest(p_late, least(l.period_ms, 31536000000) * interval '2 ms')
     UNION ALL
     SELECT

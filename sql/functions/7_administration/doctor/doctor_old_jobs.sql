@@ -29,6 +29,7 @@ LANGUAGE sql VOLATILE AS $$
         CROSS JOIN LATERAL (SELECT * FROM queen.log_consumers x
             WHERE x.partition_id = head.id AND queen._is_task_group(task_queue.id, x.consumer_group) OFFSET 0) task_cursor
         CROSS JOIN LATERAL (
+            -- The first open message, or in an ordered queue the message that has been attempted.
             SELECT coalesce(queen._first_open(head.id, task_cursor.consumer_group, task_cursor.next_due),
                 CASE WHEN task_cursor.attempt_offset IS NOT NULL
                     THEN greatest(task_cursor.attempt_offset, task_cursor.committed + 1) END) OFFSET 0) unfinished (at)

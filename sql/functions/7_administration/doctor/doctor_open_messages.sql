@@ -1,5 +1,6 @@
 /*
- * _doctor_leases for open messages. Such a lease blocks no other message, but it occupies a handler or delays its own.
+ * Reports the 100 oldest leases on open messages that are stuck (reason is set), or last over six more hours.
+ * Such a lease blocks no other message, but it occupies a handler or delays its own.
  *
  * Isolation: any; one statement.
  * Bounds:    one scan of the open messages.
@@ -27,6 +28,7 @@ LANGUAGE sql VOLATILE AS $$
                 min(m.leased_at) AS leased_at, min(m.due_at) AS due_at, min(r.reason) AS reason,
                 array_agg(m."offset" ORDER BY m."offset") AS offsets
             FROM queen.log_open_messages m
+            -- The reason deliveries is left to _doctor_open_deliveries.
             CROSS JOIN LATERAL (SELECT nullif(queen._open_stuck_reason(m, statement_timestamp()), 'deliveries')) r (reason)
             WHERE m.lease_id IS NOT NULL AND (r.reason IS NOT NULL OR m.due_at > statement_timestamp() + interval '6 hours')
             GROUP BY m.partition_id, m.consumer_group, m.lease_id
@@ -40,8 +42,8 @@ LANGUAGE sql VOLATILE AS $$
 $$;
 
 /*
- * _doctor_deliveries for open messages. An outage fails many of them at once, so there is one finding for each group,
- * which names the message with the most deliveries.
+ * Reports open messages that have been delivered five times or more. An outage fails many of them at once, so there is
+ * one finding for each group, which names the message with the most deliveries.
  *
  * Isolation: any; one statement.
  * Bounds:    one scan of the open messages.
@@ -67,6 +69,7 @@ LANGUAGE sql VOLATILE AS $$
         SELECT f.*, q AS queue, p.name AS partition, sum(f.failing) OVER (PARTITION BY q.id, f.consumer_group) AS messages,
             row_number() OVER (PARTITION BY q.id, f.consumer_group ORDER BY f.worst[1], p.name) AS place
         FROM (
+            -- Arrays compare element by element, so worst is {-attempts, offset} of the message with the most deliveries.
             SELECT x.partition_id, x.consumer_group, count(*) AS failing, min(ARRAY[-x.attempts, x."offset"]) AS worst
             FROM queen.log_open_messages x
             JOIN queen.log_partitions y ON y.id = x.partition_id
@@ -83,6 +86,7 @@ LANGUAGE sql VOLATILE AS $$
         OFFSET 0
     ) m
     CROSS JOIN LATERAL (
+        -- Deliveries without a reported failure suggest that the message crashes its consumer, and no maxDeliveries ends that.
         SELECT m.lease_id IS NOT NULL AND m.failures = 0 AND (queen._group_policy(s.queue, s.consumer_group)).max_deliveries = 0
     ) c (may_crash)
     WHERE s.place = 1 AND queen._restriction((s.queue).id, s.consumer_group) IS DISTINCT FROM 'paused'

@@ -25,12 +25,14 @@ SET work_mem = '32MB' AS $$
         format('SELECT queen.delete_consumer_group_v1(%L, %L%s);', inactive.consumer_group, (inactive.queue).name,
             queen._tenant_argument(inactive.queue))
     FROM (
+        -- The groups whose oldest pending message in a partition is past the retention period.
         SELECT
             live.id, live AS queue, positions.consumer_group, live.group_idle_seconds,
             count(*) AS partitions,
             sum(unread.pending) AS behind,
             coalesce(min(activity.last_active_at), max(greatest(cursors.created_at, cursors.lease_acquired_at))) AS active_at,
-            greatest(max(cursors.lease_expires_at), min(activity.leased_until)) AS leased_until, '' AS about
+            greatest(max(cursors.lease_expires_at), min(activity.leased_until)) AS leased_until,
+            '' AS about -- the word before the number of messages
         FROM queen.queues live
         JOIN queen.partition_head head ON head.queue_id = live.id
         CROSS JOIN LATERAL queen._read_positions(head.id, live.id) positions
@@ -48,13 +50,15 @@ SET work_mem = '32MB' AS $$
           AND queen._deletes_completed(live) AND live.id NOT IN (SELECT l.id FROM large l)
           AND head.oldest_live_at < clock_timestamp() - live.completed_retention_seconds * interval '1 s'
           AND unread.pending > 0
+          -- CASE spares an active group the lookup of its oldest message.
           AND CASE WHEN activity.last_active_at >= clock_timestamp() - p_stuck THEN false ELSE
               (SELECT o.at FROM queen._oldest_pending_at(head.id, head.log_start, unread.done + 1) o)
               < clock_timestamp() - live.completed_retention_seconds * interval '1 s' END
         GROUP BY live.id, live.name, positions.consumer_group
         UNION ALL
-        SELECT live.id, live, stats.consumer_group, live.group_idle_seconds, stats.lagging_partitions, stats.lag,
-            activity.last_active_at, activity.leased_until, 'about '
+        -- The same for the large queues, from the last statistics refresh.
+        SELECT live.id, live, stats.consumer_group, live.group_idle_seconds, stats.lagging_partitions AS partitions,
+            stats.lag AS behind, activity.last_active_at AS active_at, activity.leased_until, 'about ' AS about
         FROM large
         JOIN queen.queues live ON live.id = large.id
         CROSS JOIN LATERAL queen._stored_groups(large.id) stats
@@ -65,7 +69,7 @@ SET work_mem = '32MB' AS $$
         WHERE stats.oldest_pending_at < clock_timestamp() - live.completed_retention_seconds * interval '1 s'
     ) inactive
     WHERE inactive.active_at < clock_timestamp() - p_stuck AND coalesce(inactive.leased_until < clock_timestamp(), true)
-      AND queen._restriction(inactive.id, inactive.consumer_group) IS NULL
+      AND queen._restriction(inactive.id, inactive.consumer_group) IS NULL -- neither paused nor at a limit
       AND NOT queen._is_task_group(inactive.id, inactive.consumer_group)
       -- A group that has been idle for longer than groupIdleSeconds no longer delays retention.
       AND NOT (inactive.group_idle_seconds > 0
@@ -115,8 +119,8 @@ LANGUAGE sql VOLATILE AS $$
     JOIN queen.log_partitions p ON p.queue_id = q.id
     WHERE q.deleted_at IS NULL AND (p_tenant_id IS NULL OR q.tenant_id = p_tenant_id)
       AND (q.max_wait_time_seconds > 0
-           OR q.retention_enabled AND q.cleanup_policy <> 'compact'
-           AND (q.retention_seconds > 0 OR q.completed_retention_seconds > 0))
+           OR (q.retention_enabled AND q.cleanup_policy <> 'compact'
+               AND (q.retention_seconds > 0 OR q.completed_retention_seconds > 0)))
       AND p.oldest_live_at > (SELECT clock_timestamp()) + p_late
     GROUP BY q.id, q.name
 $$;

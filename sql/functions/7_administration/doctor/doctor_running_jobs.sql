@@ -33,6 +33,8 @@ LANGUAGE sql VOLATILE AS $$
         FROM queen._tasks() d JOIN queen.queues q ON q.id = d.queue_id
         WHERE q.max_deliveries > 0 AND (p_tenant_id IS NULL OR q.tenant_id = p_tenant_id)
     ), running (partition_id, consumer_group, at, interruptions) AS (
+        -- The interruptions are the attempts, minus the running one, the failures and the expired leases. An unordered queue has these
+        -- counts in the open message, and an ordered one in the cursor.
         SELECT m.partition_id, m.consumer_group, m."offset", m.attempts - 1 - m.failures - m.expiries
         FROM queen.log_open_messages m WHERE m.lease_id IS NOT NULL
         UNION ALL

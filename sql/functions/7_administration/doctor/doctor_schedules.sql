@@ -5,6 +5,7 @@
  */
 CREATE OR REPLACE FUNCTION queen._doctor_schedules(p_tenant_id uuid, p_late interval) RETURNS SETOF queen.doctor_row
 LANGUAGE sql VOLATILE AS $$
+    -- The schedules that are not paused. One needs no key if it is encrypted already, or is part of a task's definition, which never is.
     WITH active AS (
         SELECT s.tenant_id, s.queue, s.name, s.next_at, s.last_error, s.encrypted OR s.definition IS NOT NULL AS needs_no_key,
                concat('queue ', s.queue, ' of tenant ' || nullif(s.tenant_id, (SELECT queen._current_tenant()))::text) AS object

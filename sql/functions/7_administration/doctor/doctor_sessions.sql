@@ -46,6 +46,7 @@ LANGUAGE sql VOLATILE AS $$
         WHERE n.nspname = 'queen'
     ) o
     CROSS JOIN (
+        -- Without pg_read_all_stats, the session of another role has a NULL backend_type.
         SELECT count(*) AS hidden
         FROM pg_catalog.pg_stat_activity a
         WHERE a.datname = current_database() AND a.pid <> pg_backend_pid() AND a.usesysid IS NOT NULL
@@ -65,6 +66,7 @@ CREATE OR REPLACE FUNCTION queen._doctor_other_holders(p_old interval) RETURNS S
 LANGUAGE sql VOLATILE AS $$
     WITH old AS (
         -- A mark gets its id when the next one is recorded, so only the second newest is certain to have an old one.
+        -- Until then it has the largest xid8.
         SELECT age(m.xid::xid) AS age FROM queen.clock_marks m
         WHERE m.marked_at < clock_timestamp() - p_old AND m.xid <> '18446744073709551615'
         ORDER BY m.marked_at DESC OFFSET 1 LIMIT 1
@@ -79,9 +81,11 @@ LANGUAGE sql VOLATILE AS $$
         FROM pg_catalog.pg_stat_activity a
         -- usesysid is NULL only for autovacuum, whose snapshots keep nothing.
         WHERE a.usesysid IS NOT NULL AND a.pid <> pg_backend_pid() AND CASE
+            -- In another database, only a writer counts. In this one, _doctor_sessions reports the visible clients.
             WHEN a.datname <> current_database() THEN a.backend_xid IS NOT NULL
             ELSE a.datid IS NOT NULL AND a.backend_type IS DISTINCT FROM 'client backend'
                 AND (a.backend_xmin IS NOT NULL OR a.backend_xid IS NOT NULL) END
+          -- It is old by its start, or if that is not visible, by its transaction id.
           AND coalesce(a.xact_start < clock_timestamp() - p_old,
               age(coalesce(a.backend_xid, a.backend_xmin)) > (SELECT o.age FROM old o))
         UNION ALL

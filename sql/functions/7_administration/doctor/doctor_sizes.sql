@@ -17,6 +17,7 @@ LANGUAGE sql VOLATILE AS $$
             CASE WHEN g.policy <> 'delete' THEN ', which also deletes the newest message of a key' END),
         queen._configure_statement(g.queue, jsonb_strip_nulls(jsonb_build_object(
             'retentionEnabled', true,
+            -- The period in which the queue grows by p_size_bytes, from an hour to the largest integer.
             'retentionSeconds', least(greatest(p_size_bytes / g.slope, 3600), 2147483647)::bigint,
             'cleanupPolicy', CASE WHEN g.policy = 'compact' THEN 'compact,delete' END)))
     FROM (
@@ -27,6 +28,7 @@ LANGUAGE sql VOLATILE AS $$
         CROSS JOIN LATERAL (
             SELECT
                 max(h.retained_bytes) FILTER (WHERE h.newest = 1) AS bytes,
+                -- The growth in bytes per second.
                 regr_slope(h.retained_bytes, extract(epoch FROM h.hour_at)) AS slope,
                 max(h.hour_at) - min(h.hour_at) AS span
             FROM (
@@ -37,8 +39,8 @@ LANGUAGE sql VOLATILE AS $$
         ) w
         WHERE q.deleted_at IS NULL AND (p_tenant_id IS NULL OR q.tenant_id = p_tenant_id)
           AND w.span >= interval '6 hours' AND w.slope > 0
-          AND NOT (q.max_wait_time_seconds > 0 OR q.cleanup_policy <> 'compact' AND q.retention_enabled
-              AND (q.retention_seconds > 0 OR q.retention_bytes > 0 OR q.retention_messages > 0))
+          AND NOT (q.max_wait_time_seconds > 0 OR (q.cleanup_policy <> 'compact' AND q.retention_enabled
+              AND (q.retention_seconds > 0 OR q.retention_bytes > 0 OR q.retention_messages > 0)))
     ) g
     WHERE g.days < p_days
 $$;

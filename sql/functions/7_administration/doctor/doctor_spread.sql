@@ -26,6 +26,7 @@ LANGUAGE sql VOLATILE AS $$
     ) w
     WHERE q.deleted_at IS NULL AND (p_tenant_id IS NULL OR q.tenant_id = p_tenant_id) AND q.spread_partitions = 0
       AND q.numbered_partitions = 0 AND q.ordered AND q.cleanup_policy = 'delete'
+      -- The queue has no second partition. CASE spares the other queues that lookup.
       AND CASE WHEN w.messages >= 10 THEN
           (SELECT true FROM queen.log_partitions p WHERE p.queue_id = q.id OFFSET 1 LIMIT 1) IS NULL END
     LIMIT 100

@@ -48,6 +48,7 @@ LANGUAGE sql STABLE AS $$
             c.oid, c.reltoastrelid,
             s.n_dead_tup + coalesce(t.n_dead_tup, 0) AS dead, s.n_live_tup + coalesce(t.n_live_tup, 0) AS live,
             s.last_autovacuum, pg_catalog.pg_table_size(c.oid) AS bytes,
+            -- An estimate: 40 bytes of overhead per row, a width of 200 without statistics, and 2 KiB per TOAST chunk.
             s.n_live_tup * (40 + coalesce((
                 SELECT sum(w.avg_width) FROM pg_catalog.pg_stats w
                 WHERE w.schemaname = s.schemaname AND w.tablename = c.relname), 200))

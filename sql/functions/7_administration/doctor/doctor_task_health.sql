@@ -27,6 +27,7 @@ LANGUAGE sql VOLATILE AS $$
         NULL::text
     FROM queen._judged_tasks(p_tenant_id) t
     CROSS JOIN LATERAL (
+        -- is_new: no worker has ever popped. is_shared: another group is subscribed to the queue.
         SELECT (SELECT true FROM queen.group_activity a
                 WHERE a.queue_id = t.queue_id AND a.consumer_group = t.consumer_group AND a.popped_at IS NOT NULL LIMIT 1) IS NULL,
             (SELECT true FROM queen.consumer_groups_metadata m

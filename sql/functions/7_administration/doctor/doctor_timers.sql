@@ -16,6 +16,7 @@ LANGUAGE sql VOLATILE AS $$
         CASE WHEN NOT queen._timers_fire() THEN 'DELETE FROM queen.system_state WHERE key = ''timers_fire_enabled'';'
              WHEN bool_or(t.last_error IS NULL) THEN 'CALL queen.run_maintenance_v1();' END
     FROM queen.log_timers t
+    -- deliver_at is when a timer should fire, and fire_at is its next attempt.
     WHERE t.fire_at < (SELECT clock_timestamp() + interval '1 minute')
       AND greatest(t.deliver_at, t.updated_at) < (SELECT clock_timestamp() - p_late)
       AND t.tenant_id = coalesce(p_tenant_id, t.tenant_id)

@@ -18,6 +18,7 @@ BEGIN
     ) t
     JOIN queen.queues q ON q.id = t.id
     WHERE (
+        -- Some keyed message is not from Kafka, and one from Kafka is not in the partition that Regent would choose.
         SELECT bool_or(NOT m.from_kafka)
             AND bool_or(m.from_kafka AND queen._key_number(m.key, m.headers, q.numbered_partitions) <> n)
         FROM generate_series(0, least(q.numbered_partitions, 16) - 1) n

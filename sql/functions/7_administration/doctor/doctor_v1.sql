@@ -1,6 +1,15 @@
 /*
  * Runs all doctor checks. queen_server and the schema owner see the queues of all tenants; other roles see their own.
  *
+ * The arguments are the thresholds of the checks:
+ *   p_size_bytes, p_growth_days  a queue without a limit will reach this size (100 GiB) within so many days
+ *   p_old_seconds                the age of an open transaction
+ *   p_late_seconds               the delay of maintenance, timers and standbys
+ *   p_stuck_seconds              how long a group that keeps messages has been inactive
+ *   p_dead_rows, p_bloat_bytes   the dead rows of a table, and the size (64 MiB) from which unused space is reported
+ *   p_wal_bytes                  the WAL that an inactive replication slot retains (1 GiB)
+ *   p_emptied_rows               the empty segments of a compacted queue
+ *
  * Isolation: any; each check is one statement.
  * Bounds:    the system catalog, the sessions, the cursors in _scanned_ranges, the open messages, the keys and the timers.
  * Raises:    QN400 for a negative limit.
@@ -20,7 +29,7 @@ LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 -- queen is left out of the path, so that names in findings and statements are schema-qualified.
 SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-    v_tenant uuid := CASE WHEN NOT queen._sees_all_tenants() THEN queen._current_tenant() END;
+    v_tenant uuid := CASE WHEN NOT queen._sees_all_tenants() THEN queen._current_tenant() END; -- NULL for all tenants
     v_late interval := p_late_seconds * interval '1 s';
 BEGIN
     IF least(p_size_bytes, p_growth_days, p_old_seconds, p_late_seconds, p_stuck_seconds, p_dead_rows, p_bloat_bytes,

@@ -14,10 +14,10 @@ LANGUAGE sql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
     SELECT
         queue.name, counts.consumer_group,
-        counts.partitions, counts.lagging_partitions, counts.lag,
-        counts.oldest_pending_at, queen._age_seconds(counts.oldest_pending_at), counts.leases, counts.consumed,
+        counts.partitions, counts.lagging_partitions AS partitions_behind, counts.lag AS behind,
+        counts.oldest_pending_at, queen._age_seconds(counts.oldest_pending_at) AS lag_seconds, counts.leases, counts.consumed,
         activity.last_active_at, subscription.subscription_mode, queue.id,
-        (SELECT s.state FROM queen._group_state(counts, statement_timestamp()) s), counts.lag
+        (SELECT s.state FROM queen._group_state(counts, statement_timestamp()) s) AS group_state, counts.lag AS pending
     FROM queen.queues queue
     JOIN queen._count_groups(queen._tenant(p_tenant_id), statement_timestamp(), p_queue) counts ON counts.queue_id = queue.id
     LEFT JOIN (

@@ -17,13 +17,16 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
           AND (p_queue IS NULL OR q.name = p_queue COLLATE "C")
     )
     SELECT
-        chosen.name, coalesce(chosen.namespace, ''), coalesce(chosen.task, ''),
-        counts.partitions, counts.total + arrived.messages, counts.pending + arrived.messages, counts.processing,
-        counts.pending + arrived.messages - counts.processing, counts.completed, counts.dead,
-        least(counts.oldest_pending_at, arrived.oldest), queen._age_seconds(least(counts.oldest_pending_at, arrived.oldest)),
-        greatest(counts.newest_message_at, arrived.newest), counts.size_bytes + arrived.bytes,
-        coalesce(stats.retained_bytes, 0), coalesce(stats.ingested_per_second, 0), coalesce(stats.processed_per_second, 0),
-        stats.last_computed_at, chosen.created_at, chosen.id, holder.consumer_group, coalesce(holder.messages, 0)
+        chosen.name, coalesce(chosen.namespace, '') AS namespace, coalesce(chosen.task, '') AS task, counts.partitions,
+        -- Arrivals are in no partition yet, and count as pending messages.
+        counts.total + arrived.messages AS messages, counts.pending + arrived.messages AS pending, counts.processing,
+        counts.pending + arrived.messages - counts.processing AS ready, counts.completed, counts.dead AS dead_letters,
+        least(counts.oldest_pending_at, arrived.oldest) AS oldest_pending_at,
+        queen._age_seconds(least(counts.oldest_pending_at, arrived.oldest)) AS lag_seconds,
+        greatest(counts.newest_message_at, arrived.newest) AS newest_message_at, counts.size_bytes + arrived.bytes AS size_bytes,
+        coalesce(stats.retained_bytes, 0) AS retained_bytes, coalesce(stats.ingested_per_second, 0) AS ingested_per_second,
+        coalesce(stats.processed_per_second, 0) AS processed_per_second, stats.last_computed_at AS rates_at,
+        chosen.created_at, chosen.id, holder.consumer_group AS held_by, coalesce(holder.messages, 0) AS held_messages
     FROM chosen
     JOIN (
         SELECT u.* FROM queen._current_counts(ARRAY(SELECT x.id FROM chosen x), statement_timestamp()) n

@@ -14,26 +14,28 @@ LANGUAGE sql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
     SELECT
         queue.name,
-        applied.rules OR queue.max_wait_time_seconds > 0,
+        applied.rules OR queue.max_wait_time_seconds > 0 AS active,
         CASE
             WHEN applied.rules OR queue.max_wait_time_seconds > 0 THEN NULL
-            WHEN queue.cleanup_policy = 'compact' OR queue.cleanup_policy <> 'delete' AND NOT configured.windows
+            WHEN queue.cleanup_policy = 'compact' OR (queue.cleanup_policy <> 'delete' AND NOT configured.windows)
                 THEN 'cleanupPolicy ' || queue.cleanup_policy || ' keeps the newest value of each key whatever its age'
             WHEN configured.windows THEN 'retentionEnabled is false'
             WHEN queue.retention_enabled THEN 'no window and no limit is set'
             ELSE 'nothing is set'
-        END,
+        END AS inactive_because,
         queue.cleanup_policy, queue.retention_enabled, queue.retention_seconds::bigint, queue.completed_retention_seconds::bigint,
         queue.max_wait_time_seconds::bigint, queue.retention_bytes, queue.retention_messages,
-        queue.dead_letter_retention_seconds::bigint, totals.total, totals.size_bytes,
-        totals.oldest_at, queen._age_seconds(totals.oldest_at),
+        queue.dead_letter_retention_seconds::bigint, totals.total AS messages, totals.size_bytes,
+        totals.oldest_at AS oldest_message_at, queen._age_seconds(totals.oldest_at) AS oldest_age_seconds,
         -- Only retentionSeconds sets a deadline; the completed rule also depends on consumers.
         CASE WHEN applied.rules AND queue.retention_seconds > 0
-            THEN greatest(queen._age_seconds(totals.oldest_at) - queue.retention_seconds, 0) ELSE 0 END,
-        coalesce(unreclaimed.partitions, 0), coalesce(deleted.messages, 0), coalesce(deleted.bytes, 0), deleted.last_at, queue.id,
-        queue.id IN (SELECT t.id FROM queen._too_large_to_scan() t (id))
+            THEN greatest(queen._age_seconds(totals.oldest_at) - queue.retention_seconds, 0) ELSE 0 END AS overdue_seconds,
+        coalesce(unreclaimed.partitions, 0) AS unreclaimed_partitions, coalesce(deleted.messages, 0) AS deleted_last_day,
+        coalesce(deleted.bytes, 0) AS deleted_bytes_last_day, deleted.last_at AS last_deleted_at, queue.id,
+        queue.id IN (SELECT t.id FROM queen._too_large_to_scan() t (id)) AS approximate
     FROM queen.queues queue
     CROSS JOIN LATERAL (
+        -- windows: an age or size limit is set. rules, below: it is also in effect.
         SELECT queue.retention_seconds > 0 OR queue.completed_retention_seconds > 0 OR queue.retention_bytes > 0
             OR queue.retention_messages > 0 AS windows
     ) configured

@@ -13,7 +13,7 @@ BEGIN
     PERFORM set_config('temp_tablespaces', quote_ident(t.spcname), true)
     FROM pg_catalog.pg_class c JOIN pg_catalog.pg_tablespace t ON t.oid = c.reltablespace
     WHERE c.oid = 'queen.log_segments'::regclass AND has_tablespace_privilege(t.oid, 'CREATE');
-    PERFORM count(*) FROM generate_series(1, 10000);
+    PERFORM count(*) FROM generate_series(1, 10000); -- exceeds work_mem, and so goes to a file
 EXCEPTION WHEN configuration_limit_exceeded THEN
     RETURN; -- temp_file_limit says nothing about the disk
 END $$;

@@ -10,14 +10,15 @@ CREATE OR REPLACE FUNCTION queen._partition_counts(
 ) RETURNS SETOF queen.partition_status_row
 LANGUAGE sql VOLATILE AS $$
     SELECT
-        queue.name, backlog.name, backlog.log_start, backlog.head_offset,
-        backlog.total, backlog.pending, backlog.processing, backlog.pending - backlog.processing,
-        greatest(backlog.total - backlog.pending - letters.dead, 0), letters.dead,
-        waiting.oldest_at,
-        queen._age_seconds(waiting.oldest_at),
-        CASE WHEN backlog.head_offset >= backlog.log_start THEN backlog.head_stamp END,
-        (SELECT s.bytes FROM queen._partition_size(head.id, head.log_start, head.head_cum, head.removed_bytes) s),
-        queen._last_write(head.last_write_at, head.head_stamp), head.settled, head.created_at, queue.id, head.id
+        queue.name AS queue, backlog.name AS partition, backlog.log_start, backlog.head_offset,
+        backlog.total AS messages, backlog.pending, backlog.processing, backlog.pending - backlog.processing AS ready,
+        greatest(backlog.total - backlog.pending - letters.dead, 0) AS completed, letters.dead AS dead_letters,
+        waiting.oldest_at AS oldest_pending_at,
+        queen._age_seconds(waiting.oldest_at) AS lag_seconds,
+        CASE WHEN backlog.head_offset >= backlog.log_start THEN backlog.head_stamp END AS newest_message_at,
+        (SELECT s.bytes FROM queen._partition_size(head.id, head.log_start, head.head_cum, head.removed_bytes) s) AS size_bytes,
+        queen._last_write(head.last_write_at, head.head_stamp) AS last_write_at, head.settled, head.created_at,
+        queue.id AS queue_id, head.id AS partition_id
     FROM queen.queues queue
     CROSS JOIN LATERAL queen._backlog(queue.id, p_group => NULL) backlog
     CROSS JOIN LATERAL (SELECT x.* FROM queen.partition_head x WHERE x.id = backlog.partition_id OFFSET 0) head

@@ -22,6 +22,7 @@ LANGUAGE sql STABLE AS $$
             JOIN unnest(segment.offsets) o ("offset") ON o."offset" = segment.base_offset + h.slot - 1
             ORDER BY h.slot) END AS hashes
     ) expected
+    -- Compute from the frames what the segment and its hash row should record. The range lo to hi has the first 64 characters of ids.
     CROSS JOIN LATERAL (
         SELECT
             coalesce(sum(octet_length(frame.payload) + coalesce(octet_length(frame.txn), 0) + coalesce(octet_length(frame.key), 0)
@@ -29,10 +30,12 @@ LANGUAGE sql STABLE AS $$
             min(left(frame.id, 64)) AS lo, max(left(frame.id, 64)) AS hi, max(frame.ord) AS frames,
             min(frame.at) FILTER (WHERE frame.hash IS DISTINCT FROM hashtextextended(frame.id, hashing.seed)) AS bad_hash,
             bool_or(frame.at NOT BETWEEN segment.base_offset AND segment.end_offset OR frame.at <= frame.before_at) AS bad_offsets
+        -- The seed of the hashes is the first and last 32 bits of the partition's id.
         FROM (SELECT ('x' || left(part.id::text, 8) || right(part.id::text, 8))::bit(64)::bigint AS seed) hashing
         CROSS JOIN LATERAL (
             SELECT f.payload, f.txn, f.key, f.headers, f.hash, f.ord, x.at,
                 lag(x.at) OVER (ORDER BY f.ord) AS before_at,
+                -- Without a transaction id, the message id counts: the id base, with the position in its last five hex digits.
                 coalesce(f.txn,
                     left(segment.id_base::text, 31) || lpad(to_hex(x.at - segment.base_offset), 5, '0')) COLLATE "C" AS id
             FROM unnest(segment.payloads, segment.transaction_ids, segment.keys, segment.headers, segment.offsets,
@@ -63,6 +66,7 @@ LANGUAGE sql STABLE AS $$
         UNION ALL
         SELECT 'id range', NULL,
             format('lo %s and hi %s, but its ids are %s to %s', hash_row.lo, hash_row.hi, actual.lo, actual.hi)
+        -- The range must contain all ids, and be exact unless frames have been removed.
         WHERE (hash_row.lo > actual.lo OR hash_row.hi < actual.hi)
            OR (segment.offsets IS NULL AND (hash_row.lo, hash_row.hi) <> (actual.lo, actual.hi))
     ) violation

@@ -2,6 +2,8 @@
  * Checks that job_ids knows the jobs in the id pool that are within their deduplication window, because nothing else would
  * find their duplicates. The row of an id must lead to its job, or to another that may have replaced it. A redrive has no row.
  *
+ * The id pool is the set of partitions for an unordered task's jobs whose id the application has chosen (see id_pool.sql).
+ *
  * Bounds:    one index lookup for each of those jobs in the range of offsets.
  */
 CREATE OR REPLACE FUNCTION queen._verify_job_ids(p_partition_ids uuid[], p_from bigint, p_to bigint) RETURNS SETOF queen.verify_row
@@ -26,6 +28,7 @@ BEGIN
             FROM unnest(segment.transaction_ids) WITH ORDINALITY u (id, n)) job
         WHERE segment.partition_id = r_part.id AND segment.base_offset >= greatest(r_part.log_start, p_from)
           AND segment.base_offset < p_to AND segment.created_at > r_part.since
+          -- Redriven jobs, whose ids begin with dlq:, and generated ids need no row.
           AND job.id NOT LIKE 'dlq:%' AND NOT queen._looks_generated(job.id) AND NOT EXISTS (
               SELECT FROM queen.job_ids k
               WHERE k.hash = queen._id_hash(r_part.queue_id, job.id)

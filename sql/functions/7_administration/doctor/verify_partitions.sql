@@ -7,11 +7,13 @@ LANGUAGE sql STABLE AS $$
             coalesce(c.batch_end::text, 'none'), coalesce(c.worker_id, 'nobody'),
             coalesce(c.lease_expires_at::text, 'never'), p_head)
     FROM queen.log_consumers c
-    WHERE c.partition_id = p_partition_id AND (c.committed > p_head OR c.committed < -1 OR c.batch_end > p_head
+    WHERE c.partition_id = p_partition_id AND (
+       c.committed > p_head OR c.committed < -1 OR c.batch_end > p_head -- the cursor or its batch is outside the log
        -- When the log is emptied, the cursor may advance past an expired lease, but never past an active one.
        OR (c.batch_end <= c.committed AND c.lease_expires_at > statement_timestamp())
-       OR num_nulls(c.batch_end, c.worker_id, c.lease_expires_at) NOT IN (0, 3)
-       OR c.batch_retry_count < 0 OR c.attempt_count < 0 OR c.attempt_offset IS NULL AND c.attempt_count > 0)
+       OR num_nulls(c.batch_end, c.worker_id, c.lease_expires_at) NOT IN (0, 3) -- a lease sets all three
+       OR c.batch_retry_count < 0 OR c.attempt_count < 0
+       OR (c.attempt_offset IS NULL AND c.attempt_count > 0)) -- attempts without their message
 $$;
 
 -- Checks the open messages of a partition. It has one finding for each group and rule, because a wrong cursor can affect a
@@ -30,6 +32,7 @@ LANGUAGE sql STABLE AS $$
             WHEN least(m.attempts, m.failures, m.expiries) < 0 THEN 'with a negative counter'
             WHEN m.lease_id IS NULL THEN NULL
             WHEN m.leased_at IS NULL OR NOT queen._is_open_lease(m.lease_id) THEN 'with an invalid lease'
+            -- The id of a lease encodes its first offset and its length, which is 0 if its offsets are not consecutive.
             WHEN queen._lease_length(m.lease_id) > 0
                 AND m."offset" - queen._lease_first(m.lease_id) NOT BETWEEN 0 AND queen._lease_length(m.lease_id) - 1
                 THEN 'with the lease of other offsets' END AS fault
@@ -51,6 +54,8 @@ $$;
  */
 CREATE OR REPLACE FUNCTION queen._verify_partitions(p_partition_ids uuid[]) RETURNS SETOF queen.verify_row
 LANGUAGE sql STABLE AS $$
+    -- Each partition with its head, the totals of its visible segments, and the time of its first hash row. across is the base of a
+    -- segment that reaches across the log start, or NULL.
     WITH part AS (
         SELECT live.name AS queue, stored.*, head.head_offset, head.head_stamp, head.head_cum, segments.*,
             first_hash_row.first_txn_at, previous.across
@@ -102,9 +107,11 @@ LANGUAGE sql STABLE AS $$
             format('head %s at %s with sum %s, last segment %s at %s with sum %s%s', part.head_offset, part.head_stamp,
                 part.head_cum, part.last_end, part.last_at, part.tail_cum,
                 CASE WHEN part.settled THEN ', and the row says that it is settled' END)
+        -- The head must have the offset, time and cumulative bytes of the last segment, and the row's copy must not be ahead of it.
         WHERE part.head_offset <> coalesce(part.last_end, part.log_start - 1) OR part.last_offset > part.head_offset
            OR part.head_stamp <> coalesce(part.last_at, part.head_stamp)
            OR part.head_cum <> coalesce(part.tail_cum, part.head_cum)
+           -- A settled row has the head's time. An unsettled one needs a segment from which the head can be read.
            OR (part.settled AND part.last_stamp IS DISTINCT FROM part.head_stamp) OR (NOT part.settled AND part.last_end IS NULL)
         UNION ALL
         -- Scans for pending work rely on last_write_at being accurate to one second.
@@ -119,7 +126,7 @@ LANGUAGE sql STABLE AS $$
         WHERE part.reclaimed_to > part.log_start OR part.log_start > part.head_offset + 1
            OR part.txns_start > part.head_offset + 1
         UNION ALL
-        -- Avoid subtracting the two timestamps, because a corrupt one may be infinite.
+        -- Avoid subtracting the two timestamps, because a corrupt one may be infinite. If either is NULL, both must be.
         SELECT 'oldest timestamp', part.log_start, format('oldest_live_at %s, but the first segment is of %s',
             coalesce(part.oldest_live_at::text, 'none'), coalesce(part.first_at::text, 'none'))
         WHERE coalesce(part.oldest_live_at NOT BETWEEN part.first_at - interval '1 ms' AND part.first_at + interval '1 ms',
@@ -130,6 +137,7 @@ LANGUAGE sql STABLE AS $$
         WHERE coalesce(part.oldest_txn_at NOT BETWEEN part.first_txn_at - interval '1 ms'
             AND part.first_txn_at + interval '1 ms', (part.oldest_txn_at IS NULL) <> (part.first_txn_at IS NULL))
         UNION ALL
+        -- The counts and sizes that Regent reports are computed by these two formulas, without reading the segments.
         SELECT 'total', NULL,
             format('%s by the formula, %s counted', part.head_offset - part.log_start + 1 - part.removed_frames, part.frames)
         WHERE part.head_offset - part.log_start + 1 - part.removed_frames <> part.frames

@@ -11,6 +11,8 @@ CREATE OR REPLACE FUNCTION queen._verify_segments(
     p_to bigint
 ) RETURNS SETOF queen.verify_row
 LANGUAGE sql STABLE AS $$
+    -- Each segment with the values of its predecessor (before_*). span is its number of offsets, rewritten means that frames have been
+    -- removed from it, and id_at is the time that its ids encode.
     WITH seg AS (
         SELECT live.name AS queue, part.name AS partition, part.log_start, part.txns_start, head.head_offset, segment.*
         FROM queen.log_partitions part
@@ -46,7 +48,8 @@ LANGUAGE sql STABLE AS $$
         SELECT 'segment contents',
             format('%s frames for %s offsets%s', seg.frames, seg.span, CASE WHEN seg.rewritten THEN ', rewritten' END)
         WHERE seg.frames > seg.span OR seg.frames < 0 OR (NOT seg.rewritten AND seg.frames <> seg.span) OR seg.frames > 1000
-            -- _split_segment adds an id of 36 bytes to each frame.
+            -- Only a segment with one frame may exceed 1 MiB.
+            -- At the log start, _split_segment may have added an id of 36 bytes to each frame.
             OR (seg.frames > 1 AND seg.bytes > 1048576 + 36 * seg.frames * (seg.base_offset = seg.log_start)::integer)
         UNION ALL
         SELECT 'hole', format('begins at %s, but the segment before it ends at %s', seg.base_offset, seg.before_end)
@@ -58,12 +61,15 @@ LANGUAGE sql STABLE AS $$
         UNION ALL
         SELECT 'running sum', format('sum %s, but it is %s before it and the segment had %s bytes when pushed (now %s)',
             seg.cum_bytes, coalesce(seg.before_cum::text, 'unknown'), seg.orig_bytes, seg.bytes)
+        -- cum_bytes is the running sum of orig_bytes, from offset 0. Only a rewrite changes bytes, and only downward.
         WHERE seg.cum_bytes <> coalesce(seg.before_cum, seg.cum_bytes - seg.orig_bytes) + seg.orig_bytes
             OR (seg.base_offset = 0 AND seg.cum_bytes <> seg.orig_bytes)
            OR seg.bytes > seg.orig_bytes OR (NOT seg.rewritten AND seg.bytes <> seg.orig_bytes)
         UNION ALL
         SELECT 'ids', format('id base %s is no UUIDv7 of the stamp %s, or not above %s before it', seg.id_base,
             seg.id_at, seg.before_id)
+        -- The id base has the form mmmmmmmm-mmmm-7uuu-Vxxx-xxxxxxx00000: m is the time in milliseconds, 7 the version, u the microseconds
+        -- within that millisecond, and V the variant. The last five digits are left for a message's position.
         WHERE ('x' || left(replace(seg.id_base::text, '-', ''), 12))::bit(48)::bigint
             <> floor(extract(epoch FROM seg.id_at) * 1000)
            OR ('x' || substr(seg.id_base::text, 16, 3))::bit(12)::integer
@@ -74,7 +80,7 @@ LANGUAGE sql STABLE AS $$
         SELECT 'hash row',
             coalesce(format('hash row %s..%s at %s for a segment %s..%s at %s', hash_row.base_offset, hash_row.end_offset,
                 hash_row.created_at, seg.base_offset, seg.end_offset, seg.created_at), 'no hash row')
-        FROM (VALUES (1)) one (n)
+        FROM (VALUES (1)) one (n) -- yields a row even if the hash row is missing
         LEFT JOIN queen.log_txns hash_row ON hash_row.partition_id = seg.partition_id AND hash_row.base_offset = seg.base_offset
         WHERE seg.base_offset >= seg.txns_start
           AND (hash_row.end_offset, hash_row.created_at) IS DISTINCT FROM (seg.end_offset, seg.created_at)
@@ -88,6 +94,8 @@ CREATE OR REPLACE FUNCTION queen._verify_hash_rows(
     p_to bigint
 ) RETURNS SETOF queen.verify_row
 LANGUAGE sql STABLE AS $$
+    -- Each hash row with the values of its predecessor (before_*). lo and hi are its lowest and highest id, and high is the highest of
+    -- all rows up to it.
     WITH txn AS (
         SELECT live.name AS queue, part.name AS partition, part.log_start, part.txns_start, hash_row.*
         FROM queen.log_partitions part
@@ -122,8 +130,9 @@ LANGUAGE sql STABLE AS $$
             coalesce(txn.before_high, 'nothing'), txn.out_of_order)
         WHERE txn.high <> greatest(coalesce(txn.before_high, CASE WHEN txn.base_offset = 0 THEN '' ELSE txn.high END), txn.hi)
             OR txn.lo > txn.hi
-            OR NOT txn.out_of_order AND txn.base_offset <> (
-                SELECT n.base_offset FROM queen._next_range(txn.partition_id, txn.txns_start, txn.lo) n)
+            -- Unless its ids are in log_hashes (out_of_order), a search by range for its lowest id must find this row.
+            OR (NOT txn.out_of_order AND txn.base_offset <> (
+                SELECT n.base_offset FROM queen._next_range(txn.partition_id, txn.txns_start, txn.lo) n))
         UNION ALL
         SELECT 'id range', format('%s of %s hashes are missing from log_hashes', count(*), txn.slots)
         FROM (SELECT unnest(txn.hashes) AS hash, generate_subscripts(txn.hashes, 1) AS slot WHERE txn.out_of_order) u

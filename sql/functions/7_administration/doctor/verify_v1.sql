@@ -10,7 +10,7 @@ LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_queue uuid;
-    v_ids uuid[] := '{00000000-0000-0000-0000-000000000000}';
+    v_ids uuid[] := '{00000000-0000-0000-0000-000000000000}'; -- the previous batch; at first, an id below all others
 BEGIN
     IF p_queue IS NOT NULL THEN
         v_queue := (queen._find_queue(p_queue, queen._current_tenant())).id;

@@ -14,6 +14,7 @@ DECLARE
     v_warnings text[];
     v_warning text;
 BEGIN
+    -- 1. The clock mark and the arrivals.
     FOREACH v_function IN ARRAY ARRAY['log_mark_clock_v1', 'log_move_arrivals_step_v1'] LOOP
         FOR v_step IN 1 .. greatest(p_max_steps, 1) LOOP
             BEGIN
@@ -26,6 +27,7 @@ BEGIN
             EXIT WHEN v_done;
         END LOOP;
     END LOOP;
+    -- 2. The timers. The same step first turns the schedules that are due into timers.
     FOR v_step IN 1 .. p_max_steps LOOP
         BEGIN
             SELECT pg_catalog.bool_or(s.more) IS NOT TRUE INTO v_done FROM queen.log_fire_timers_step_v1() s;
@@ -36,6 +38,7 @@ BEGIN
         COMMIT;
         EXIT WHEN v_done;
     END LOOP;
+    -- 3. The feeds, each of which copies one queue to another.
     FOR r_feed IN SELECT f.* FROM queen.log_list_feeds_v1() f LOOP
         FOR v_step IN 1 .. p_max_steps LOOP
             BEGIN

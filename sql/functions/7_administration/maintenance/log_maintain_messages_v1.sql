@@ -2,6 +2,8 @@
  * The part of log_maintain_retention_v1 that deletes messages and deduplication entries, in the three phases of
  * log_retention_due_v1. p_fence is the caller's claim of the task retention. It stops if that claim is lost.
  *
+ * ../retention/README.md describes the phases and the states of a step. All steps use the time of the listing, r_due[1].at.
+ *
  * Isolation: READ COMMITTED; commits after each step.
  * Bounds:    100,000 partitions in each phase, and p_max_steps steps for each.
  */
@@ -35,7 +37,8 @@ BEGIN
             EXCEPTION WHEN OTHERS THEN
                 -- One by one, a partition that fails does not affect the others.
                 r_left_of_batch := ARRAY(
-                    SELECT ROW(v_phase, i, 0, 0, 'more', false)::queen.sweep_row FROM pg_catalog.unnest(r_batch.ids) i);
+                    SELECT ROW(v_phase, i, 0, 0, 'more', false)::queen.sweep_row -- phase, partition_id, segments, frames, state, unrecorded
+                    FROM pg_catalog.unnest(r_batch.ids) i);
             END;
             r_left := pg_catalog.array_cat(r_left, r_left_of_batch);
             IF NOT queen.log_renew_task_v1('retention', p_fence) THEN

@@ -1,6 +1,6 @@
 /*
- * The phase of run_maintenance_v1 that repairs the watermarks of retention once a day. It claims that task in the name
- * of p_holder.
+ * The phase of run_maintenance_v1 that repairs the watermarks of retention (each partition's oldest_live_at and
+ * oldest_txn_at) once a day. It claims that task in the name of p_holder.
  *
  * Isolation: READ COMMITTED; commits after each step.
  * Bounds:    all partitions, because it stores no position to continue from.

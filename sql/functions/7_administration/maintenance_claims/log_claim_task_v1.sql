@@ -5,6 +5,9 @@
  * With p_renews, the caller must renew every third of the lease. The lease is then short enough to detect a failed
  * holder within two periods (for periods of 3 s or more). Otherwise it lasts two periods, and at least a minute.
  *
+ * A task is here a kind of maintenance, with a row in maintenance_leases. Each claim increments its fence, which the holder passes
+ * to renew or release the claim, so that an earlier holder can do neither.
+ *
  * Locks:     tries the task's advisory lock in shared mode (737001 retention, 737002 stats, 737003 retained bytes);
  *            then the task's row.
  * Isolation: READ COMMITTED only: a caller that waited for the row must see a concurrent claim.

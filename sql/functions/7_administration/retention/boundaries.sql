@@ -42,11 +42,14 @@ $$;
 CREATE OR REPLACE FUNCTION queen._first_recently_ended(p_partition_id uuid, p_from bigint, p_to bigint, p_before timestamptz)
 RETURNS TABLE (at bigint)
 LANGUAGE sql STABLE AS $$
+    -- A check is a request to read the result of a child job. One that is never due watches a dead letter, and does not count.
     SELECT least(min(greatest(o.first_offset, p_from)), (
         SELECT w.watched_offset FROM queen.job_checks w
         WHERE w.watched_id = p_partition_id AND w.watched_offset BETWEEN p_from AND p_to AND isfinite(w.due_at) ORDER BY w.watched_offset LIMIT 1))
     FROM queen.log_consumers c
     CROSS JOIN LATERAL (
+        -- Each group's first recent outcome. One covers the run from first_offset to offset. The search also stops at the run that
+        -- reaches p_to, which WHERE then drops if it is old.
         SELECT coalesce(x.first_offset, x."offset") AS first_offset, x.finished_at FROM queen.log_outcomes x
         WHERE x.partition_id = p_partition_id AND x.consumer_group = c.consumer_group AND x."offset" >= p_from
           AND (x.finished_at >= p_before OR x."offset" >= p_to)
@@ -64,6 +67,7 @@ $$;
 CREATE OR REPLACE FUNCTION queen._count_cut(p_partition_id uuid, p_queue_id uuid, p_rule text, p_from bigint, p_to bigint)
 RETURNS SETOF queen.retention_cut_row
 LANGUAGE sql STABLE AS $$
+    -- The unread frames are those after the slowest cursor (t.unread), and the open messages at or below it.
     SELECT p_rule, p_from, p_to, t.segments, t.frames, t.bytes, t.unread + CASE WHEN c.open_groups IS NULL THEN 0 ELSE (
         SELECT count(DISTINCT m."offset")
         FROM unnest(c.open_groups) g (name)
@@ -71,8 +75,9 @@ LANGUAGE sql STABLE AS $$
             SELECT x."offset" FROM queen.log_open_messages x
             WHERE x.partition_id = p_partition_id AND x.consumer_group = g.name AND x."offset" BETWEEN p_from AND least(p_to - 1, c.slowest)
             OFFSET 0
-        ) m) END, false
+        ) m) END AS unread, false AS clipped
     FROM (
+        -- slowest is -1 without a group. A cursor has open messages only if its next_due is set.
         SELECT coalesce(min(g.committed), -1) AS slowest, array_agg(g.consumer_group) FILTER (WHERE g.next_due IS NOT NULL) AS open_groups
         FROM queen._read_positions(p_partition_id, p_queue_id) g
     ) c
@@ -81,7 +86,7 @@ LANGUAGE sql STABLE AS $$
             coalesce(sum(CASE
                 WHEN s.base_offset > c.slowest THEN s.frames
                 WHEN s.end_offset <= c.slowest THEN 0
-                WHEN s.offsets IS NULL THEN s.end_offset - c.slowest
+                WHEN s.offsets IS NULL THEN s.end_offset - c.slowest -- the cursor is inside a segment that has all its frames
                 ELSE (SELECT count(*) FROM unnest(s.offsets) o WHERE o > c.slowest) END), 0)::bigint AS unread
         FROM queen.log_segments s
         WHERE s.partition_id = p_partition_id AND s.base_offset >= p_from AND s.base_offset < p_to

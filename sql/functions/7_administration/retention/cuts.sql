@@ -22,6 +22,7 @@ BEGIN
     PERFORM queen._move_log_starts(v_ids, v_boundaries, p_delete);
     PERFORM queen._schedule_pruning(u.id) FROM unnest(v_ids) u (id)
     WHERE (SELECT q.cleanup_policy <> 'delete' FROM queen.queues q WHERE q.id = p_queue_id);
+    -- Delete what describes the segments below the new log starts. Selecting by ctid keeps one index lookup for each partition.
     DELETE FROM queen.log_times t WHERE t.ctid = ANY (ARRAY(
         SELECT l.ctid FROM unnest(v_ids, v_boundaries) u (id, boundary)
         CROSS JOIN LATERAL (SELECT x.ctid FROM queen.log_times x WHERE x.partition_id = u.id AND x.next_offset <= u.boundary OFFSET 0) l));
@@ -49,6 +50,7 @@ BEGIN
         bytes_deleted, rows_deleted, partition_id, partition_ids, first_offset, last_offset)
     SELECT (SELECT q.tenant_id FROM queen.queues q WHERE q.id = p_queue_id), p_queue_id, u.rule, count(*), sum(u.frames), sum(u.unread),
         sum(u.bytes), sum(u.segments),
+        -- The row of a single cut has its partition and offsets. A shared row has the nil UUID, and lists the partitions.
         CASE WHEN count(*) = 1 THEN (array_agg(u.id))[1] ELSE '00000000-0000-0000-0000-000000000000' END,
         CASE WHEN count(*) > 1 THEN array_agg(u.id) END,
         CASE WHEN count(*) = 1 THEN min(u.first_offset) END,

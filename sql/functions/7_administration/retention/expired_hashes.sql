@@ -22,6 +22,8 @@ LANGUAGE sql STABLE AS $$
         FROM (
             SELECT t.base_offset, t.end_offset FROM queen.log_txns t
             WHERE t.partition_id = p_partition_id AND t.base_offset >= p_from AND t.base_offset < coalesce((
+                -- The first row that must stay, because it is too young or exceeds p_max_hashed. Without one, the largest bigint sets no
+                -- bound.
                 SELECT k.base_offset
                 FROM (
                     SELECT y.base_offset, y.created_at,

@@ -8,6 +8,7 @@
 CREATE OR REPLACE FUNCTION queen._note_unrecorded(p_queue_id uuid, r_cuts queen.retention_cut_row[]) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
+    -- A sequence holds the time, in microseconds, because setting it needs no new page.
     PERFORM setval('queen.unrecorded_deletion_at', (extract(epoch FROM clock_timestamp()) * 1000000)::bigint);
     RAISE WARNING 'the disk is full, so retention_history lacks this deletion from queue %: %',
         (SELECT to_json(q.name) FROM queen.queues q WHERE q.id = p_queue_id), (
@@ -47,6 +48,7 @@ BEGIN
         INSERT INTO queen.dead_letter_changes (queue_id) VALUES (v_id);
         INSERT INTO queen.dead_letter_removals (queue_id, newest_failed_at, last_removed_at) VALUES (v_id, now(), now());
         INSERT INTO queen.system_state (key, value) VALUES (v_id::text, '{}');
+        -- The table's low fillfactor spreads these rows over 1 MB, which TRUNCATE can release when the disk is full.
         INSERT INTO queen.disk_reserve (filler)
         SELECT '' FROM generate_series(1, 512) WHERE pg_relation_size('queen.disk_reserve') < 1000000;
         PERFORM queen._raise('QN409', 'roll back');

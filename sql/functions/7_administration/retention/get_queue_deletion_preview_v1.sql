@@ -25,6 +25,7 @@ BEGIN
         SELECT q.partitions, q.total, q.pending, q.size_bytes, cardinality(c.groups)::bigint AS groups
         INTO r_counts FROM queen._current_counts(ARRAY[r_queue.id], statement_timestamp()) c, unnest(c.queues) q;
     END IF;
+    -- Add the arrivals, which are in no partition yet.
     SELECT r_counts.total + a.messages, r_counts.pending + a.messages, r_counts.size_bytes + a.bytes
     INTO r_counts.total, r_counts.pending, r_counts.size_bytes
     FROM queen._count_arrivals(r_queue.id) a;
@@ -72,6 +73,7 @@ DECLARE
         (SELECT min(a.archived_until) FROM queen.sink_queues a WHERE a.queue = r_queue.name AND r_queue.tenant_id = queen._sink_tenant()));
 BEGIN
     RETURN (
+        -- Count the messages from each partition's first segment since v_since. The 2 seconds allow for the lag of last_write_at.
         SELECT coalesce(sum(queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, s.base_offset - 1)), 0)
         FROM (
             SELECT * FROM queen.partition_head x

@@ -26,16 +26,18 @@ BEGIN
     r_queue := queen._find_queue(p_queue, queen._tenant(p_tenant_id));
     SELECT * INTO r_rules FROM queen.log_retention_cutoffs_v1(ARRAY[r_queue.id]);
     RETURN (
+        -- The partitions that a rule may affect, oldest first. One more than the limit shows that the preview is incomplete.
         WITH due AS MATERIALIZED (
             SELECT p.id, p.name, p.txns_start, p.oldest_txn_at, p.log_start, p.oldest_live_at
             FROM queen.log_partitions p
             WHERE p.queue_id = r_queue.id
               AND (p.oldest_live_at < greatest(r_rules.age_before, r_rules.completed_before, r_rules.evict_before)
-                   OR p.oldest_live_at IS NOT NULL AND (r_rules.max_bytes > 0 OR r_rules.max_messages > 0)
+                   OR (p.oldest_live_at IS NOT NULL AND (r_rules.max_bytes > 0 OR r_rules.max_messages > 0))
                    OR p.oldest_txn_at < r_rules.hashes_before)
             ORDER BY least(p.oldest_live_at, p.oldest_txn_at), p.id
             LIMIT v_parts + 1
         ),
+        -- Those that may lose messages: by a rule that can pass a lagging group, or because all groups have received the first segment.
         examined AS MATERIALIZED (
             SELECT l.id, l.name, row_number() OVER () AS place FROM (SELECT * FROM due LIMIT v_parts) l
             -- Behind a lagging group, many partitions are due although their first segment cannot be deleted.
@@ -46,7 +48,8 @@ BEGIN
                    WHERE s.partition_id = l.id AND s.base_offset >= l.log_start
                    ORDER BY s.base_offset LIMIT 1)
         ),
-        -- One call for all partitions, because starting its statement costs several times as much as a small partition.
+        -- Their cuts. _retention_cuts is called once for all partitions, because starting its statement costs several times as much as
+        -- a small partition. The union and GROUP BY then join its results to the partitions, including those without a cut.
         cut AS MATERIALIZED (
             SELECT l.id, l.name, c.*
             FROM (
@@ -55,11 +58,11 @@ BEGIN
                 FROM (
                     SELECT e.id, e.name, e.place, NULL AS kind, NULL::queen.retention_cut_row AS cut FROM examined e
                     UNION ALL
-                    SELECT y.partition_id, NULL, NULL, 'rules', y.cut
+                    SELECT y.partition_id, NULL AS name, NULL AS place, 'rules' AS kind, y.cut
                     FROM queen._retention_cuts(ARRAY(SELECT e.id FROM examined e), r_rules, 'retention', v_rows, p_max_jobs => NULL,
                         p_no_lock => true) y
                     UNION ALL
-                    SELECT y.partition_id, NULL, NULL, 'eviction', y.cut
+                    SELECT y.partition_id, NULL AS name, NULL AS place, 'eviction' AS kind, y.cut
                     FROM queen._retention_cuts(ARRAY(SELECT e.id FROM examined e WHERE r_rules.evict_before IS NOT NULL),
                         queen._eviction_rules(r_rules), 'max_wait_time_eviction', v_rows, p_max_jobs => NULL, p_no_lock => true) y
                 ) x
@@ -67,6 +70,7 @@ BEGIN
             ) l
             CROSS JOIN LATERAL queen._preview_cuts(l.id, r_rules, v_rows, l.cuts, l.evicted) c
         ),
+        -- The expired rows of the deduplication index.
         hash AS (
             SELECT count(*) FILTER (WHERE h.hash_rows > 0) AS partitions, coalesce(sum(h.hash_rows), 0)::bigint AS rows,
                    coalesce(bool_or(h.hash_rows >= v_rows), false) AS clipped
@@ -74,6 +78,7 @@ BEGIN
             CROSS JOIN LATERAL queen._expired_hashes(l.id, l.txns_start, r_rules.hashes_before, v_rows, p_max_hashed => NULL) h
             WHERE l.oldest_txn_at < r_rules.hashes_before
         ),
+        -- Dead letters and compaction. Compaction gets each partition's highest boundary, because the last duplicate key wins.
         other AS MATERIALIZED (
             SELECT queen._preview_dead_letters(r_queue, r_rules.at, v_rows) AS dead_letters, queen._preview_compaction(r_queue,
                 (SELECT jsonb_object_agg(c.id, c.boundary ORDER BY c.boundary) FROM cut c), r_rules.at, v_parts, v_rows) AS compaction
@@ -161,15 +166,17 @@ CREATE OR REPLACE FUNCTION queen._preview_cuts(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_cut queen.retention_cut_row;
-    v_from bigint;
+    v_from bigint; -- where the cuts so far end, or NULL if there are none
     v_clipped boolean;
     r_part queen.log_partitions;
     v_upto bigint;
 BEGIN
+    -- 1. The cuts of the retention rules.
     FOREACH r_cut IN ARRAY coalesce(p_cuts, '{}') LOOP
         RETURN NEXT r_cut;
         v_from := r_cut.boundary;
     END LOOP;
+    -- 2. Eviction. Its cut was computed from the log start, so only the part after the earlier cuts is counted.
     IF r_rules.evict_before IS NOT NULL THEN
         r_cut := r_evicted;
         IF r_cut.boundary > coalesce(v_from, -1) THEN
@@ -181,6 +188,7 @@ BEGIN
             v_from := r_cut.boundary;
         END IF;
     END IF;
+    -- 3. The finished segments of a task, in a copy of the partition row as it would be after those cuts.
     IF r_rules.completed_before IS NULL OR r_cut.clipped OR NOT queen._records_completions(r_rules.queue_id) THEN
         RETURN;
     END IF;
@@ -192,8 +200,9 @@ BEGIN
         RETURN;
     END IF;
     RETURN QUERY
-    SELECT 'completed_retention', min(s.base_offset), max(s.end_offset) + 1, count(*)::integer, sum(s.frames), sum(s.bytes)::bigint,
-        0::bigint, max(s.examined) >= p_max_rows
+    SELECT 'completed_retention' AS rule, min(s.base_offset) AS first_offset, max(s.end_offset) + 1 AS boundary,
+        count(*)::integer AS segments, sum(s.frames) AS frames, sum(s.bytes)::bigint AS bytes,
+        0::bigint AS unread, max(s.examined) >= p_max_rows AS clipped
     FROM (SELECT *, count(*) OVER () AS examined FROM queen._examine_segments(r_part, v_upto, r_rules.completed_before, p_max_rows)) s
     WHERE s.needed_at IS NULL HAVING count(*) > 0;
 END $$;

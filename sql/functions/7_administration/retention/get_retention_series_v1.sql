@@ -42,6 +42,8 @@ BEGIN
         SELECT json_build_object(
             'timeRange', json_build_object('from', queen._utc_ms(v_from), 'to', queen._utc_ms(v_to)),
             'bucketMinutes', v_minutes,
+            -- Each member first sums by rule, and then gathers the rules in by_rule. n is the number of deletions. series has an element
+            -- for each bucket of time.
             'series', (
                 SELECT coalesce(json_agg(queen._retention_sums(to_jsonb(g)) ORDER BY g.at), '[]')
                 FROM (
@@ -62,11 +64,12 @@ BEGIN
                         queen._rule_sums(sum(x.messages), sum(x.unread), sum(x.bytes), sum(x.rows)) AS sums
                           FROM event x GROUP BY x.rule) r
                 ) s),
+            -- rows has an element for each value of p_group_by. Without that, the last line removes the member.
             'rows', (
                 SELECT coalesce(json_agg(queen._retention_sums(to_jsonb(g)) ORDER BY g.total DESC, g.key COLLATE "C"),
                     '[]')
                 FROM (
-                    -- The row without a rule is the total of its key.
+                    -- ROLLUP adds a row without a rule, which is the total of its key. max picks the values of that row.
                     SELECT r.key, max(r.queues) AS queues, max(r.total) AS total, max(r.n) AS n,
                         jsonb_object_agg(r.rule, r.sums) FILTER (WHERE r.rule IS NOT NULL) AS by_rule
                     FROM (
@@ -95,8 +98,13 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT jsonb_build_object('messages', p_messages, 'unread', p_unread, 'bytes', p_bytes, 'rows', p_rows)
 $$;
 
--- Builds the five totals of the response and the totals per rule from {by_rule, n}. Copies bucket, key and queues if
--- present.
+/*
+ * Builds the five totals of the response and the totals per rule from {by_rule, n}. Copies bucket, key and queues if
+ * present.
+ *
+ * For example, p_sums is {"n": 3, "by_rule": {"retention": {"messages": 10, ...}}}. by_rule and n are JSON null if nothing was
+ * deleted.
+ */
 CREATE OR REPLACE FUNCTION queen._retention_sums(p_sums jsonb) RETURNS jsonb
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT jsonb_strip_nulls(jsonb_build_object('bucket', p_sums -> 'bucket', 'key', p_sums -> 'key',

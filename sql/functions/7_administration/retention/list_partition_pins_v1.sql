@@ -23,12 +23,15 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
         WHERE q.tenant_id = (SELECT queen._tenant(p_tenant_id)) AND q.deleted_at IS NULL
           AND (p_queue IS NULL OR q.name = p_queue COLLATE "C")
     )
-    SELECT queue.name, head.name, reader.consumer_group, unread.done + 1, unread.pending,
-        (SELECT o.at FROM queen._oldest_pending_at(head.id, head.log_start, unread.done + 1) o), activity.last_active_at,
+    -- unread.done is the offset up to which the group has finished everything.
+    SELECT queue.name, head.name, reader.consumer_group, unread.done + 1 AS pinned_offset, unread.pending AS behind,
+        (SELECT o.at FROM queen._oldest_pending_at(head.id, head.log_start, unread.done + 1) o) AS pinned_since,
+        activity.last_active_at,
+        -- The end of the lease on the cursor (worker_id is its id), or else of one on an open message.
         CASE WHEN reader.worker_id IS NOT NULL AND reader.lease_expires_at > clock_timestamp() THEN reader.lease_expires_at
             ELSE (queen._open_cursor(head.id, reader.consumer_group, reader.next_due,
-                (reader.open).lease_offset)).lease_expires_at END,
-        queue.completes, head.id, queue.id
+                (reader.open).lease_offset)).lease_expires_at END AS leased_until,
+        queue.completes AS holds_back, head.id, queue.id
     FROM queue
     JOIN queen.partition_head head ON head.queue_id = queue.id
     CROSS JOIN LATERAL (
@@ -44,9 +47,9 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
         SELECT max(x.last_active_at) AS last_active_at FROM queen.group_activity x
         WHERE x.queue_id = queue.id AND x.consumer_group = reader.consumer_group COLLATE "C"
     ) activity ON true
-    WHERE unread.done = greatest(reader.slowest, head.log_start - 1)
+    WHERE unread.done = greatest(reader.slowest, head.log_start - 1) -- the group is one of the slowest
       AND (reader.all_idle OR reader.consumer_group <> ALL (queue.idle))
-      AND head.head_offset > unread.done
+      AND head.head_offset > unread.done -- and has pending messages
     ORDER BY queue.name, head.name COLLATE "C", reader.consumer_group COLLATE "C"
 $$;
 COMMENT ON FUNCTION queen.list_partition_pins_v1(text, uuid) IS

@@ -27,8 +27,8 @@ DECLARE
     v_now timestamptz := coalesce(p_now, clock_timestamp());
     v_before timestamptz := v_now - make_interval(hours => 24 * least(greatest(coalesce(p_days, 30), 1), 100000));
     v_max integer := least(p_max_rows, 1000);
-    v_candidates uuid[];
-    v_ids uuid[];
+    v_candidates uuid[]; -- with p_resume, the partitions examined
+    v_ids uuid[]; -- the abandoned partitions that this call has locked
 BEGIN
     PERFORM queen._require_whole_server();
     PERFORM queen._require_read_committed();
@@ -36,6 +36,7 @@ BEGIN
         PERFORM queen._raise('QN400', 'p_max_rows must be at least 1', 'p_max_rows');
     END IF;
     IF NOT pg_try_advisory_xact_lock_shared(queen._lock_id('retention')) THEN
+        -- Retention is stopped, so nothing is examined.
         v_candidates := '{}';
     ELSIF p_resume THEN
         v_candidates := queen._take_empty_partitions(v_before, v_max);
@@ -69,6 +70,7 @@ COMMENT ON FUNCTION queen.log_cleanup_partitions_step_v1(integer, integer, times
 CREATE OR REPLACE FUNCTION queen._delete_abandoned(p_ids uuid[], p_before timestamptz, p_now timestamptz) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
+    -- Lock the cursors. A partition is left out if one of its cursors is not among those that this call holds.
     v_held tid[] := ARRAY(SELECT c.ctid FROM queen.log_consumers c WHERE c.partition_id = ANY (p_ids) FOR UPDATE SKIP LOCKED);
     v_ids uuid[] := ARRAY(
         SELECT u.id FROM unnest(p_ids) u (id) WHERE queen._is_abandoned(u.id, p_before, p_now)
@@ -78,9 +80,12 @@ BEGIN
     IF v_ids = '{}' THEN
         RETURN 0;
     END IF;
+    -- The history gets a cut without offsets or messages for each partition.
     PERFORM queen._record_cuts(p.queue_id, array_agg(p.id),
         array_agg(ROW('__partition_deleted__', NULL, NULL, 0, 0, 0, 0, false)::queen.retention_cut_row))
     FROM queen.log_partitions p WHERE p.id = ANY (v_ids) GROUP BY p.queue_id;
+    -- The cursors are about to go, so save what each group has missed: the skips not yet reported to it, the messages between its cursor
+    -- and the log start, and its unfinished open messages.
     INSERT INTO queen.unreported_skips (queue_id, consumer_group, partition, partition_id, skipped)
     SELECT p.queue_id, g.consumer_group, p.name, p.id, n.skipped
     FROM queen.log_partitions p
@@ -90,6 +95,7 @@ BEGIN
             + coalesce((g.open).unfinished, 0) AS skipped
     ) n
     WHERE p.id = ANY (v_ids) AND n.skipped > 0;
+    -- In the queue of a task, later partitions begin after these offsets.
     INSERT INTO queen.used_offsets AS u (queue_id, next_offset)
     SELECT p.queue_id, max(p.log_start) FROM queen.log_partitions p WHERE p.id = ANY (v_ids)
     GROUP BY p.queue_id HAVING queen._records_completions(p.queue_id)
@@ -122,6 +128,7 @@ BEGIN
         ORDER BY p.last_write_at, p.id
         LIMIT p_max_rows
     ) e;
+    -- After a batch that is not full, the last element is NULL, and the next call starts from the beginning.
     PERFORM queen._store_maintenance_position('partition_cleanup', p_queue_id => NULL, p_settings => '',
         p_scanned_to => coalesce(v_times[p_max_rows], '-infinity'),
         p_scanned_id => v_ids[p_max_rows]);
@@ -153,6 +160,7 @@ BEGIN
         AND NOT EXISTS (SELECT FROM queen.log_dlq d WHERE d.partition_id = p_partition_id)
         AND NOT EXISTS (SELECT FROM queen_streams.state s WHERE s.partition_id = p_partition_id)
         AND NOT EXISTS (
+            -- A cursor is in use if it has a leased batch, or was created or has had a lease since p_before.
             SELECT FROM queen.log_consumers c
             WHERE c.partition_id = p_partition_id
               AND ((c.batch_end IS NOT NULL AND coalesce(c.lease_expires_at > p_now, true))

@@ -28,8 +28,9 @@ BEGIN
     PERFORM FROM queen.log_partitions p WHERE p.id = r_topic.partition_id FOR NO KEY UPDATE;
     SELECT * INTO r_head FROM queen.partition_head h WHERE h.id = r_topic.partition_id;
     v_before := CASE WHEN p_before = -1 THEN r_head.head_offset + 1 ELSE p_before END;
+    -- Return the first Kafka error that applies, if any. In Kafka's protocol, -1 stands for no offset and no timestamp.
     RETURN QUERY
-    SELECT -1::bigint, -1::bigint, r.error, r.message
+    SELECT -1::bigint AS "offset", -1::bigint AS "timestamp", r.error, r.message
     FROM (VALUES
         (r_topic.error IS NOT NULL, r_topic.error, r_topic.message),
         ((SELECT q.cleanup_policy = 'compact' FROM queen.queues q WHERE q.id = r_topic.queue_id),
@@ -48,7 +49,7 @@ BEGIN
         PERFORM queen._apply_cuts(r_head.queue_id, ARRAY[r_head.id], ARRAY[r_cut], p_delete => false);
         r_head.log_start := (SELECT p.log_start FROM queen.log_partitions p WHERE p.id = r_head.id);
     END IF;
-    RETURN QUERY SELECT r_head.log_start, -1::bigint, NULL::text, NULL::text;
+    RETURN QUERY SELECT r_head.log_start AS "offset", -1::bigint AS "timestamp", NULL::text AS error, NULL::text AS message;
 END $$;
 COMMENT ON FUNCTION queen.log_delete_records_v1(text, integer, bigint, uuid) IS
 'Deletes the messages below an offset in a partition of a Kafka topic, and returns the new start of its log.';

@@ -37,6 +37,8 @@ BEGIN
             SELECT x.ctid FROM queen.group_activity x
             WHERE NOT EXISTS (SELECT FROM queen.queues q WHERE q.id = x.queue_id)
             UNION ALL
+            -- A group can have several records, told apart by slot. An old one (x) is superseded by a newer one (n) whose lease lasts at
+            -- least as long.
             SELECT s.ctid
             FROM (
                 SELECT g.queue_id, g.consumer_group FROM queen.group_activity g GROUP BY 1, 2 HAVING count(*) > 1
@@ -59,6 +61,7 @@ BEGIN
         SELECT x.ctid FROM queen.deleted_groups x
         WHERE x.deleted_at < now() - interval '1 hour' AND NOT queen._has_reset(x.queue_id, x.consumer_group)
         FOR UPDATE SKIP LOCKED));
+    -- Each of these calls cleans its own tables and returns the size of its batch. The step is done if no batch was full.
     r_out.done := greatest(queen._kafka_sweep_transactions(v_rows), queen._forget_producers(v_rows),
         queen._kafka_sweep(p_tenant_id => NULL,
             p_max_groups => v_rows), queen._forget_definitions(v_rows), queen._forget_canceled_timers(v_rows),

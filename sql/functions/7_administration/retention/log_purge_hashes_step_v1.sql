@@ -28,7 +28,7 @@ DECLARE
 BEGIN
     PERFORM queen._require_whole_server();
     PERFORM queen._require_read_committed();
-    r_out := ROW(0, 0, 0, 0, 0, NULL, true);
+    r_out := ROW(0, 0, 0, 0, 0, NULL, true); -- all counts 0, no log_start, done
     IF NOT pg_try_advisory_xact_lock_shared(queen._lock_id('retention')) THEN
         RETURN NEXT r_out;
         v_timeout := set_config('lock_timeout', v_timeout, true);
@@ -40,6 +40,7 @@ BEGIN
     ELSE
         SELECT * INTO r_part FROM queen.log_partitions p WHERE p.id = p_partition_id FOR NO KEY UPDATE;
     END IF;
+    -- The partition is gone, or was locked and skipped.
     IF r_part.id IS NULL THEN
         r_out.done := r_out.reclaimed = 0;
         RETURN NEXT r_out;

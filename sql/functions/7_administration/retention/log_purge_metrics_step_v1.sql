@@ -53,6 +53,7 @@ BEGIN
         GET DIAGNOSTICS v_rows = ROW_COUNT;
         r_out.worked := r_out.worked + v_rows;
     END LOOP;
+    -- CASE runs the three summaries in order, and stops at the first that returns false because it has more to do.
     r_out.done := CASE WHEN r_out.worked >= v_max THEN false
         WHEN NOT queen._summarize_hours('sum_deletions', v_now - interval '2 hours', v_max) THEN false
         WHEN NOT queen._summarize_hours('drop_idle_hours', v_now - interval '24 hours', v_max) THEN false

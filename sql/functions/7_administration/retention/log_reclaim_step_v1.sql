@@ -31,7 +31,7 @@ BEGIN
     END IF;
     r_reset := queen._continue_abandoned_reset(v_max);
     IF r_reset.ran THEN
-        RETURN NEXT ROW(v_max, false)::queen.step_row;
+        RETURN NEXT ROW(v_max, false)::queen.step_row; -- worked, done: a full batch, so that the caller continues
         RETURN;
     END IF;
     r_out.worked := 0;
@@ -43,7 +43,7 @@ BEGIN
             CONTINUE WHEN NOT FOUND;
             v_rows := queen._reclaim_queue(v_id, v_max - r_out.worked);
             r_out.worked := r_out.worked + v_rows;
-            v_queues := v_queues + least(v_rows, 1);
+            v_queues := v_queues + least(v_rows, 1); -- counts only the queues in which something was deleted
             EXIT WHEN r_out.worked >= v_max OR v_queues = 32;
         END LOOP;
     END IF;

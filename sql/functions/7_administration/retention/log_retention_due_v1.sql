@@ -12,6 +12,12 @@
  * which depends on consumers. Partitions that are due for another reason are never skipped and count first toward the
  * limit.
  *
+ * In the query, phase 1 has five sources: age, size without p_resume, the two scans with p_resume, and hidden rows. These get the
+ * time epoch, so that they come first. Each row of the result has only the rules of its own phase.
+ *
+ * While an old snapshot is open, pushes avoid updating the partition row until _rare_updates_until, which is at most half an hour
+ * ahead. v_hash_delay postpones phase 2 for as long.
+ *
  * Locks:     with p_resume, the stored positions.
  * Isolation: READ COMMITTED.
  * Bounds:    p_max_rows (1 to 100000) per phase; one index range scan per queue and phase; the partitions checked for
@@ -78,21 +84,21 @@ BEGIN
                 ORDER BY l.oldest_live_at
                 LIMIT v_scan_rows
             ) part
-            WHERE rules.age_before IS NOT NULL OR rules.completed_before IS NOT NULL AND NOT v_resume
+            WHERE rules.age_before IS NOT NULL OR (rules.completed_before IS NOT NULL AND NOT v_resume)
             UNION ALL
-            SELECT rules.queue_id, over_size.id, over_size.oldest_live_at, true
+            SELECT rules.queue_id, over_size.id, over_size.oldest_live_at, true AS certain
             FROM rules
             -- last_write_at is truncated to seconds and can lag by another second.
             CROSS JOIN LATERAL queen._over_size(rules.queue_id, rules.max_bytes, rules.max_messages,
                 coalesce(p_written_since - interval '3 seconds', '-infinity'), 'infinity') over_size
             WHERE NOT v_resume AND (rules.max_bytes > 0 OR rules.max_messages > 0)
-              AND (over_size.oldest_live_at >= rules.archive_before) IS NOT TRUE
+              AND (over_size.oldest_live_at >= rules.archive_before) IS NOT TRUE -- the archive does not need the first segment
             UNION ALL
-            SELECT c.*, false FROM queen._scan_consumed(r_rules, v_max, v_horizon) c WHERE v_resume
+            SELECT c.*, false AS certain FROM queen._scan_consumed(r_rules, v_max, v_horizon) c WHERE v_resume
             UNION ALL
-            SELECT s.*, true FROM queen._scan_sizes(r_rules, v_horizon) s WHERE v_resume
+            SELECT s.*, true AS certain FROM queen._scan_sizes(r_rules, v_horizon) s WHERE v_resume
             UNION ALL
-            SELECT h.queue_id, h.id, 'epoch', true FROM hidden h WHERE h.segments
+            SELECT h.queue_id, h.id, 'epoch' AS oldest, true AS certain FROM hidden h WHERE h.segments
          ) candidate
          WHERE NOT EXISTS (SELECT FROM unnest(p_skip) k (id) WHERE k.id = candidate.id AND NOT candidate.certain)
          GROUP BY candidate.queue_id, candidate.id
@@ -100,7 +106,7 @@ BEGIN
          LIMIT v_max)
         UNION ALL
         -- Phase 2: hash rows.
-        (SELECT 2, candidate.queue_id, candidate.id, min(candidate.oldest)
+        (SELECT 2 AS phase, candidate.queue_id, candidate.id, min(candidate.oldest)
          FROM (
             SELECT rules.queue_id, part.id, part.oldest_txn_at AS oldest
             FROM rules
@@ -111,14 +117,14 @@ BEGIN
                 LIMIT v_max
             ) part
             UNION ALL
-            SELECT h.queue_id, h.id, 'epoch' FROM hidden h WHERE h.hashes
+            SELECT h.queue_id, h.id, 'epoch' AS oldest FROM hidden h WHERE h.hashes
          ) candidate
          GROUP BY candidate.queue_id, candidate.id
          ORDER BY min(candidate.oldest)
          LIMIT v_max)
         UNION ALL
         -- Phase 3: eviction.
-        (SELECT 3, rules.queue_id, part.id, part.oldest_live_at
+        (SELECT 3 AS phase, rules.queue_id, part.id, part.oldest_live_at
          FROM rules
          CROSS JOIN LATERAL (
             SELECT l.id, l.oldest_live_at FROM queen.log_partitions l
@@ -134,13 +140,13 @@ BEGIN
            CASE WHEN due.phase = 1 THEN rules.age_before END, CASE WHEN due.phase = 1 THEN rules.completed_before END,
            CASE WHEN due.phase = 1 THEN rules.max_bytes END, CASE WHEN due.phase = 1 THEN rules.max_messages END,
            CASE WHEN due.phase = 1 THEN rules.idle_groups END, CASE WHEN due.phase = 1 THEN rules.idle_before END,
-           CASE due.phase WHEN 2 THEN rules.hashes_before WHEN 3 THEN rules.evict_before END,
+           CASE due.phase WHEN 2 THEN rules.hashes_before WHEN 3 THEN rules.evict_before END AS before,
            rules.at
     FROM due
     JOIN rules ON rules.queue_id = due.queue_id
     ORDER BY due.phase, due.oldest;
     GET DIAGNOSTICS v_listed = ROW_COUNT;
-    IF v_resume AND v_listed >= v_max THEN
+    IF v_resume AND v_listed >= v_max THEN -- this position makes _take_retention_queues return all queues to the next call
         PERFORM queen._store_maintenance_position('retention', p_queue_id => NULL, p_settings => '', p_scanned_to => '-infinity');
     END IF;
 EXCEPTION WHEN disk_full THEN

@@ -37,19 +37,21 @@ BEGIN
         v_locked := queen._try_lock_partitions(v_ids);
         IF p_phase = c_hash_phase THEN
             RETURN QUERY
-            SELECT p_phase, part.id, coalesce(purged.hash_rows, 0), coalesce(purged.frames, 0),
-                CASE WHEN purged.partition_id IS NULL THEN 'more' ELSE 'done' END, false
+            SELECT p_phase, part.id, coalesce(purged.hash_rows, 0) AS segments, coalesce(purged.frames, 0) AS frames,
+                CASE WHEN purged.partition_id IS NULL THEN 'more' ELSE 'done' END AS state, false AS unrecorded
             FROM unnest(v_locked) part (id)
             LEFT JOIN queen._purge_few_hashes(v_locked, array_fill(r_rules.hashes_before, ARRAY[cardinality(v_locked)])) purged
                 ON purged.partition_id = part.id;
         ELSE
             RETURN QUERY
-            SELECT p_phase, c.*, (SELECT queen._has_unrecorded_deletion(statement_timestamp()))
+            SELECT p_phase, c.*, (SELECT queen._has_unrecorded_deletion(statement_timestamp())) AS unrecorded
             FROM queen._cut_few_segments(v_locked, r_rules, queen._age_rule_of(p_phase),
                 greatest(coalesce(p_max_rows, 1000), 1)) c;
         END IF;
+        -- Report the partitions that another transaction has locked.
         RETURN QUERY
-        SELECT p_phase, u.id, 0, 0::bigint, queen._locked_state(u.id), false FROM unnest(v_ids) u (id) WHERE u.id <> ALL (v_locked);
+        SELECT p_phase, u.id, 0 AS segments, 0::bigint AS frames, queen._locked_state(u.id) AS state, false AS unrecorded
+        FROM unnest(v_ids) u (id) WHERE u.id <> ALL (v_locked);
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;

@@ -27,7 +27,7 @@ DECLARE
         (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = p_partition_id), p_now);
     v_timeout text := queen._limit_lock_wait(CASE WHEN p_wait THEN '1s' ELSE '1ms' END);
     v_rows integer := least(greatest(coalesce(p_max_rows, 1000), 1), 10000);
-    r_step queen.retention_step_row := ROW(0, 0, 0, 0, 0, NULL, true);
+    r_step queen.retention_step_row := ROW(0, 0, 0, 0, 0, NULL, true); -- all counts 0, no log_start, done
     v_state text;
 BEGIN
     BEGIN
@@ -36,9 +36,10 @@ BEGIN
         ELSIF r_rules.queue_id IS NOT NULL THEN
             r_step := queen._retention_step(p_partition_id, r_rules, v_rows, queen._age_rule_of(p_phase));
         END IF;
+        -- The state is more if the step has stopped at a limit, and caught_up if it has not but is not done.
         v_state := CASE WHEN r_step.done THEN 'done'
             WHEN greatest(r_step.segments, r_step.reclaimed) >= v_rows THEN 'more'
-            -- A purge also has a limit on ids, and the deletion of jobs has limits on their number and size.
+            -- A purge also has a limit on ids, and the deletion of jobs has limits on their number and size (10,000 and 16 MiB).
             WHEN p_phase = c_hash_phase AND r_step.frames >= 10 * v_rows THEN 'more'
             WHEN r_rules.completed_before IS NOT NULL AND (r_step.frames >= 10000 OR r_step.bytes >= 16777216) THEN 'more'
             ELSE 'caught_up' END;

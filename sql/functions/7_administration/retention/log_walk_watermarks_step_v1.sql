@@ -3,6 +3,9 @@
  * partitions by these columns, so a wrong value would otherwise go unnoticed. Writes only rows that still differ
  * under the lock. The first step of this daily check also calls _reserve_pages.
  *
+ * The watermarks in its name are those two columns, and not the watermarks of groups. worked counts the partitions examined, and
+ * mended those repaired.
+ *
  * Locks:     the differing partition rows in id order, FOR NO KEY UPDATE SKIP LOCKED.
  * Isolation: READ COMMITTED only.
  * Bounds:    p_max_rows partitions (1 to 5000); two index lookups each.

@@ -10,15 +10,16 @@
 CREATE OR REPLACE FUNCTION queen._reclaim_partitions(p_queue_id uuid, p_ids uuid[], p_max integer) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_left integer := p_max;
-    v_ids uuid[];
+    v_left integer := p_max; -- how many more rows this call may delete
+    v_ids uuid[]; -- the partitions that have reached the current stage; one drops out if a row of an earlier stage is left
 BEGIN
+    -- 1. Segments and hash rows.
     v_left := v_left - queen._reclaim_segments(p_queue_id, p_ids, v_left);
     v_left := v_left - queen._reclaim_txns(p_ids, v_left);
     IF v_left <= 0 THEN
         RETURN p_max;
     END IF;
-    -- A compaction step holds this row while it indexes keys.
+    -- 2. The rows of compaction and retention, and the records of jobs. A compaction step holds the first row while it indexes keys.
     PERFORM queen._delete_rows_of(p_ids, 'queen.log_compaction', p_max => NULL);
     v_ids := queen._without_rows_in(p_ids, '{queen.log_compaction}');
     v_left := v_left - queen._delete_rows_of(v_ids, 'queen.log_keys', v_left);
@@ -32,7 +33,7 @@ BEGIN
     IF v_left <= 0 THEN
         RETURN p_max;
     END IF;
-    -- Delete cursors first: an ack holds its cursor while it writes a dead letter.
+    -- 3. Cursors, then dead letters and stream state. Cursors come first, because an ack holds its cursor while it writes a dead letter.
     v_ids := queen._without_rows_in(v_ids, '{queen.log_open_messages, queen.log_outcomes}');
     v_left := v_left - (
         SELECT coalesce(sum(queen._delete_cursors(g.ids, g.consumer_group)), 0)
@@ -50,6 +51,7 @@ BEGIN
     IF v_left <= 0 THEN
         RETURN p_max;
     END IF;
+    -- 4. The partitions that are now empty, as many as the limit allows.
     v_ids := (queen._without_rows_in(v_ids,
         '{queen_streams.state, queen.log_dlq, queen.log_segments, queen.log_txns, queen.log_keys, queen.log_dirty}'))[:v_left];
     DELETE FROM queen.log_partitions p WHERE p.id = ANY (v_ids);

@@ -24,12 +24,14 @@ BEGIN
         SELECT array_agg(x.id), max(x.name) INTO v_ids, v_after
         FROM (
             SELECT p.id, p.name FROM queen.log_partitions p
+            -- The names after v_after, or all in the first round.
             WHERE p.queue_id = p_queue_id AND p.name >= coalesce(v_after, '') AND p.name IS DISTINCT FROM v_after
             ORDER BY p.name LIMIT least(p_max, 200) FOR UPDATE SKIP LOCKED
         ) x;
         EXIT WHEN v_ids IS NULL;
         v_done := v_done + queen._reclaim_partitions(p_queue_id, v_ids, p_max - v_done);
     END LOOP;
+    -- The queue row can go only if no partition is left or being created. Whoever creates one holds _new_partition_lock.
     IF v_done >= p_max OR EXISTS (SELECT FROM queen.log_partitions p WHERE p.queue_id = p_queue_id) THEN
         RETURN v_done;
     ELSIF NOT pg_try_advisory_xact_lock(queen._new_partition_lock(p_queue_id)) THEN

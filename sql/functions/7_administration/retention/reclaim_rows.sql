@@ -25,8 +25,10 @@ BEGIN
     )
     SELECT ARRAY(SELECT t.row FROM taken t), array_agg(v.id), array_agg(v.cut) INTO v_rows, v_ids, r_cuts
     FROM (
-        SELECT t.id, ROW('__queue_deleted__', min(t.base_offset), max(t.end_offset) + 1, count(*), sum(t.frames), sum(t.bytes), 0,
-            false)::queen.retention_cut_row AS cut
+        SELECT t.id, ROW('__queue_deleted__', min(t.base_offset), max(t.end_offset) + 1, -- rule, first_offset, boundary
+            count(*), sum(t.frames), sum(t.bytes), -- segments, frames, bytes
+            0, false -- unread, clipped
+        )::queen.retention_cut_row AS cut
         FROM taken t WHERE t.base_offset >= t.log_start GROUP BY t.id
     ) v;
     IF v_ids IS NOT NULL THEN
@@ -62,13 +64,14 @@ BEGIN
         FROM (
             SELECT t.* FROM unnest(p_ids) u (id)
             CROSS JOIN LATERAL (
+                -- Only a row that is out_of_order has its ids in log_hashes, from which a trigger deletes them.
                 SELECT x.ctid AS row, x.partition_id, x.base_offset, 1 + x.out_of_order::integer * (x.end_offset - x.base_offset + 1) / 100 AS units
                 FROM queen.log_txns x WHERE x.partition_id = u.id ORDER BY x.base_offset LIMIT p_max FOR UPDATE SKIP LOCKED) t
             LIMIT p_max
         ) l
     ),
     taken AS (
-        SELECT * FROM oldest o WHERE o.total - o.units < p_max
+        SELECT * FROM oldest o WHERE o.total - o.units < p_max -- the rows that begin within the limit
     ),
     gone AS (
         DELETE FROM queen.log_txns x WHERE x.ctid = ANY (ARRAY(SELECT k.row FROM taken k))

@@ -6,6 +6,8 @@
  * A task's jobs each have an outcome, which must be read while pushes wait. Its completed_retention therefore stops
  * after p_max_jobs offsets, or after the first segment if that has more. NULL is no limit.
  *
+ * p_age_rule is the name for a cut by r_rules.age_before: retention or max_wait_time_eviction.
+ *
  * Locks:     the cursors and activity rows of idle groups, SKIP LOCKED; none with p_no_lock. A step must have locked
  *            the partition rows in an earlier statement.
  * Isolation: any for a preview; READ COMMITTED for a step.
@@ -23,7 +25,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_of_task boolean := queen._records_completions(r_rules.queue_id);
     v_limited boolean := r_rules.max_bytes > 0 OR r_rules.max_messages > 0;
-    v_consumed bigint[];
+    v_consumed bigint[]; -- for each partition, the offset up to which its groups have finished everything
 BEGIN
     -- The outcomes are read in a later statement, which sees that of every job that counts as consumed here.
     IF r_rules.completed_before IS NOT NULL THEN
@@ -34,12 +36,13 @@ BEGIN
     RETURN QUERY
     SELECT head.id, ROW(counted.rule, counted.first_offset, counted.boundary, counted.segments, counted.frames,
         counted.bytes, counted.unread,
-        -- There may be more to delete if this cut and the one before it have reached p_max_rows together.
-        cuts.is_clipped OR counted.boundary <= head.head_offset AND p_max_rows <= counted.segments + CASE
+        -- clipped: there may be more to delete if p_max_jobs has ended the cut, or if this cut and the one before it have
+        -- reached p_max_rows together.
+        cuts.is_clipped OR (counted.boundary <= head.head_offset AND p_max_rows <= counted.segments + CASE
             WHEN counted.first_offset > head.log_start THEN (
                 SELECT count(*) FROM queen.log_segments s
                 WHERE s.partition_id = head.id AND s.base_offset >= head.log_start AND s.base_offset < counted.first_offset)
-            ELSE 0 END)::queen.retention_cut_row
+            ELSE 0 END))::queen.retention_cut_row
     FROM unnest(p_partition_ids, v_consumed) part (id, consumed)
     CROSS JOIN LATERAL (SELECT * FROM queen.partition_head x WHERE x.id = part.id OFFSET 0) head
     CROSS JOIN LATERAL (
@@ -48,7 +51,8 @@ BEGIN
         FROM queen.log_segments s WHERE s.partition_id = head.id AND s.base_offset >= head.log_start
         ORDER BY s.base_offset LIMIT 1
     ) first_segment
-    -- Unless the first segment is fully consumed, completedRetentionSeconds deletes nothing.
+    -- 1. completedRetentionSeconds stops at the first message that is unfinished, past job_limit or too young. Unless the first
+    -- segment is fully consumed, it deletes nothing, and the boundary is NULL.
     CROSS JOIN LATERAL (
         SELECT CASE WHEN first_segment.created_at < r_rules.completed_before AND part.consumed >= first_segment.end_offset
             THEN least(part.consumed + 1, first_segment.job_limit, (
@@ -57,13 +61,14 @@ BEGIN
             END
         OFFSET 0
     ) old (boundary)
-    -- The period of a task's job begins when it ends, and not when it was stored.
+    -- 2. It also stops at a task's job that has ended recently, because its period begins when it ends, and not when it was stored.
     CROSS JOIN LATERAL (
         SELECT least(old.boundary, CASE WHEN v_of_task AND old.boundary IS NOT NULL THEN (
             SELECT e.at FROM queen._first_recently_ended(head.id, head.log_start, old.boundary - 1,
                 r_rules.completed_before) e) END)
         OFFSET 0
     ) ended (boundary)
+    -- 3. How far each age rule reaches. by_completion is that boundary, rounded down to the start of its segment.
     CROSS JOIN LATERAL (
         SELECT CASE WHEN first_segment.created_at < r_rules.age_before
                 THEN (SELECT a.boundary
@@ -74,6 +79,7 @@ BEGIN
                 ELSE ended.boundary END AS by_completion
         OFFSET 0
     ) reach
+    -- 4. How far the size limits reach, without passing what the archive still needs.
     LEFT JOIN LATERAL (
         SELECT z.rule, least(z.boundary, CASE WHEN r_rules.archive_before IS NOT NULL THEN (
             SELECT a.boundary FROM queen._boundary_by_age(head.id, head.log_start, head.head_offset, r_rules.archive_before,
@@ -83,6 +89,7 @@ BEGIN
         WHERE v_limited
         OFFSET 0
     ) by_size ON true
+    -- 5. The two possible cuts: by age from the log start, and by size from there on. WHERE drops an empty one.
     CROSS JOIN LATERAL (VALUES
         (CASE WHEN reach.by_completion > reach.by_age THEN 'completed_retention' ELSE p_age_rule END, head.log_start,
             greatest(reach.by_age, reach.by_completion),

@@ -23,7 +23,7 @@ CREATE OR REPLACE FUNCTION queen._retention_step(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     c_max_jobs CONSTANT integer := 20000;
-    r_out queen.retention_step_row := ROW(0, 0, 0, 0, 0, NULL, true);
+    r_out queen.retention_step_row := ROW(0, 0, 0, 0, 0, NULL, true); -- all counts 0, no log_start, done
     r_part queen.log_partitions;
     r_cuts queen.retention_cut_row[];
     v_rows integer := least(greatest(coalesce(p_max_rows, 1000), 1), 10000);
@@ -38,6 +38,7 @@ BEGIN
     ELSE
         SELECT * INTO r_part FROM queen.log_partitions p WHERE p.id = p_partition_id FOR NO KEY UPDATE;
     END IF;
+    -- The partition is gone, or was locked and skipped.
     IF r_part.id IS NULL THEN
         r_out.done := r_out.reclaimed = 0;
         RETURN r_out;

@@ -11,6 +11,11 @@
  * it is spent, an unfinished round waits. Each partition that is found allows another to be passed over, so that the
  * kept ones among them do not limit the rate of deletion.
  *
+ * The stored position of a queue has:
+ *   scanned_to  the oldest_live_at from which the scan continues
+ *   started_at  the value of p_horizon when the round began
+ *   return_to   NULL between rounds. In an unfinished round, where the next one must start, or infinity if nothing was found yet.
+ *
  * Locks:     the positions of the scanned queues.
  * Isolation: READ COMMITTED.
  * Bounds:    twice p_max_rows partitions returned, and as many others read; about 1,000 more in all, and one per queue.
@@ -26,13 +31,13 @@ SET enable_mergejoin = off AS $$
 DECLARE
     r_queue record;
     r_part record;
-    v_wanted integer := p_max_rows;
-    v_budget integer := 1000;
-    v_queue_wanted integer;
+    v_wanted integer := p_max_rows; -- partitions still to find, in all queues
+    v_budget integer := 1000; -- partitions that may still be passed over, in all queues
+    v_queue_wanted integer; -- the current queue's shares of those two
     v_queue_budget integer;
-    v_consumed boolean;
-    v_last timestamptz;
-    v_stopped_at timestamptz;
+    v_consumed boolean; -- whether the partition has something to delete; NULL if not before a group moves on
+    v_last timestamptz; -- oldest_live_at of the previous partition
+    v_stopped_at timestamptz; -- NULL if the round has reached its end
     v_return_to timestamptz;
 BEGIN
     FOR r_queue IN
@@ -43,6 +48,8 @@ BEGIN
         ORDER BY s.last_started_at NULLS FIRST, s.return_to IS NULL
     LOOP
         CONTINUE WHEN v_budget <= 0 AND r_queue.return_to IS NOT NULL;
+        -- A queue may find all that is still wanted, or at least an equal share. It may pass over an equal share, but at least 100, while
+        -- the budget lasts.
         v_queue_wanted := greatest(v_wanted, p_max_rows / r_queue.queues, 1);
         v_queue_budget := least(greatest(1000 / r_queue.queues, 100), v_budget);
         v_last := NULL;
@@ -50,6 +57,8 @@ BEGIN
         v_return_to := coalesce(r_queue.return_to, 'infinity');
         -- A loop, so that the scan can stop at either of two limits.
         FOR r_part IN
+            -- is_consumed: all groups have finished the first segment. may_have_more: it may not be the only one. is_recent: one of its
+            -- jobs has ended after the cutoff.
             SELECT part.id, part.oldest_live_at, consumption.is_consumed,
                 first_segment.end_offset < part.last_offset OR NOT part.settled AS may_have_more,
                 CASE WHEN consumption.is_consumed AND r_queue.of_task THEN (
@@ -85,9 +94,9 @@ BEGIN
                 v_consumed := queen._has_segments_to_empty(r_part.id, r_queue.scan_before);
                 v_return_to := least(v_return_to, CASE WHEN v_consumed IS NOT NULL THEN r_part.oldest_live_at END);
             END IF;
-            -- The position is a time, so it cannot lie between partitions that share one.
+            -- Stop at either limit. The position is a time, so it cannot lie between partitions that share one.
             IF r_part.oldest_live_at IS DISTINCT FROM v_last
-                AND (v_queue_wanted <= 0 OR v_queue_budget <= 0 AND v_consumed IS NOT TRUE) THEN
+                AND (v_queue_wanted <= 0 OR (v_queue_budget <= 0 AND v_consumed IS NOT TRUE)) THEN
                 v_stopped_at := r_part.oldest_live_at;
                 EXIT;
             END IF;
@@ -131,10 +140,12 @@ CREATE OR REPLACE FUNCTION queen._consumed_scans(
     return_to timestamptz
 )
 LANGUAGE sql STABLE AS $$
-    SELECT rules.queue_id, rules.idle_groups, rules.idle_before, activity.settings, resume.scan_from, rules.completed_before,
-        CASE WHEN this_round.restart THEN p_horizon ELSE scan.started_at END, scan.started_at, scan.return_to
+    SELECT rules.queue_id, rules.idle_groups, rules.idle_before, activity.settings, resume.scan_from,
+        rules.completed_before AS scan_before, CASE WHEN this_round.restart THEN p_horizon ELSE scan.started_at END AS started_at,
+        scan.started_at AS last_started_at, scan.return_to
     FROM unnest(r_rules) rules
     CROSS JOIN LATERAL (
+        -- active_at is when a group last did more than wait. settings is a hash of the groups' names, followed by the idle ones.
         SELECT max(least(a.last_active_at, a.worked_at)) AS active_at,
             concat(bit_xor(DISTINCT hashtextextended(a.consumer_group, 0)), rules.idle_groups) AS settings
         FROM queen.group_activity a
@@ -144,11 +155,13 @@ LANGUAGE sql STABLE AS $$
         SELECT * FROM queen._maintenance_position('retention_completed', rules.queue_id, activity.settings) OFFSET 0
     ) scan
     CROSS JOIN LATERAL (
-        -- A round from the future means that the clock has stepped back.
+        -- Start from the beginning if there has been no round, or if the last is finished and a group has been active since it began.
+        -- Do so too if that round is from the future, which means that the clock has stepped back.
         SELECT scan.started_at IS NULL
-            OR scan.return_to IS NULL AND (activity.active_at >= scan.started_at OR scan.started_at > p_horizon) AS restart
+            OR (scan.return_to IS NULL AND (activity.active_at >= scan.started_at OR scan.started_at > p_horizon)) AS restart
     ) this_round
     CROSS JOIN LATERAL (SELECT CASE WHEN this_round.restart THEN '-infinity' ELSE scan.scanned_to END AS scan_from) resume
+    -- The queue has the rule, and either an unfinished round or a partition in the range.
     WHERE rules.completed_before IS NOT NULL AND (scan.return_to IS NOT NULL OR (
         SELECT true FROM queen.log_partitions p
         WHERE p.queue_id = rules.queue_id AND p.oldest_live_at >= resume.scan_from AND p.oldest_live_at < rules.completed_before

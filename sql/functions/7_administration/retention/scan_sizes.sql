@@ -4,6 +4,9 @@
  * beginning only when its limits change. At the end, the scan returns to the first partition that it found, whose step
  * may have failed or which waits for the archive.
  *
+ * In a queue's position, scanned_to is the last_write_at from which the scan continues. return_to is set while a scan is unfinished,
+ * and is where the next one begins: at the first partition found, or at the latest at p_horizon.
+ *
  * Locks:     the positions of the scanned queues.
  * Isolation: READ COMMITTED.
  * Bounds:    two index lookups per queue with a limit, and the sizes of the partitions that were written up to
@@ -39,9 +42,11 @@ BEGIN
                 r_queue.scanned_to, v_before)
         LOOP
             r_queue.return_to := least(r_queue.return_to, r_part.last_write_at);
+            -- Nothing can be deleted while the archive needs the first segment.
             RETURN QUERY SELECT r_queue.queue_id, r_part.id, r_part.oldest_live_at
             WHERE (r_part.oldest_live_at >= r_queue.archive_before) IS NOT TRUE;
         END LOOP;
+        -- infinity means that the range has included the latest write, so the scan is finished.
         IF v_before = 'infinity' THEN
             PERFORM queen._store_maintenance_position('retention_size', r_queue.queue_id, r_queue.settings, r_queue.return_to);
         ELSE

@@ -1,5 +1,10 @@
--- Builds the key of a sink's pointer or intent. The queue name is percent-encoded (except A-Z a-z 0-9 - . _ ~),
--- because it may contain colons. A name that would make the key too long is replaced by its hash.
+/*
+ * Builds the key of a sink's pointer or intent. The queue name is percent-encoded (except A-Z a-z 0-9 - . _ ~),
+ * because it may contain colons. A name that would make the key too long is replaced by its hash.
+ *
+ * p_kind is committed for the pointer, or intent. For example, the pointer of the sink main for the queue a:b has the key
+ * s3:main:a%3Ab:committed. A key of kv can have 2048 bytes, and committed is the longer kind.
+ */
 CREATE OR REPLACE FUNCTION queen._sink_key(
     p_sink text,
     p_queue text,
@@ -75,11 +80,13 @@ BEGIN
         RETURN;
     END IF;
     RETURN QUERY
+    -- The sinks that have registered the queue, and are paused (not enabled) or have not been stopped for too long.
     SELECT a.sink::text, a.archived_until FROM queen.sink_queues a
     WHERE a.queue = r_queue.name AND (
         SELECT NOT l.enabled OR greatest(l.next_due_at, l.lease_until, r_queue.created_at) >= v_off_before
         FROM queen.maintenance_leases l WHERE l.task = queen._sink_lease_name(a.sink, a.queue))
     UNION ALL
+    -- The sinks of all queues that have not registered this one yet, and so need all of its messages.
     SELECT s.value ->> 'sink', 'epoch' FROM queen.system_state s
     WHERE starts_with(s.key, queen._all_queues_key('')) AND s.updated_at >= v_off_before
       AND (SELECT true FROM queen.sink_queues a WHERE a.queue = r_queue.name AND a.sink = s.value ->> 'sink') IS NULL;
@@ -100,17 +107,20 @@ CREATE OR REPLACE FUNCTION queen._sink_hold(
     p_now timestamptz
 ) RETURNS TABLE (pointer_before timestamptz, hold_before timestamptz, archive_before timestamptz)
 LANGUAGE sql STABLE AS $$
-    SELECT least(p.named, p.archived), greatest(least(p.named, p.archived), p.cap),
-        CASE WHEN p.archived IS NOT NULL THEN greatest(p.archived, p.cap) END
+    SELECT least(p.named, p.archived) AS pointer_before, greatest(least(p.named, p.archived), p.cap) AS hold_before,
+        CASE WHEN p.archived IS NOT NULL THEN greatest(p.archived, p.cap) END AS archive_before
     FROM (
         SELECT
+            -- named: what the sink in retentionSinkHold needs, or NULL without one.
             CASE WHEN r_queue.retention_sink_hold <> '' THEN coalesce((
                 SELECT queen._sink_time(k.value -> 'tEnd') - interval '60 seconds' FROM queen.kv k
                 WHERE k.tenant_id = r_queue.tenant_id AND k.namespace = 'queen-s3'
                   AND k.key = (SELECT queen._sink_key(r_queue.retention_sink_hold, r_queue.name, 'committed'))
                   AND (k.expires_at IS NULL OR k.expires_at > p_now)), '-infinity') END,
+            -- archived: what Regent's own sinks need, or NULL without any.
             CASE WHEN (SELECT queen._has_archive()) THEN (
                 SELECT min(a.archived_until) - interval '1 microsecond' FROM queen._holding_archives(r_queue, p_now) a) END,
+            -- cap: the earliest time that a sink can keep.
             p_now - make_interval(secs => greatest(r_queue.retention_sink_hold_max_seconds, 60))
         OFFSET 0
     ) p (named, archived, cap)

@@ -24,6 +24,7 @@ LANGUAGE sql STABLE AS $$
         WHERE s.partition_id = p_partition_id AND s.base_offset >= p_log_start
         ORDER BY s.base_offset LIMIT p_max_rows + 1
     ), whole AS (
+        -- The current size of the log. The bytes before its first segment have been deleted.
         SELECT p_frames AS frames, p_cum - (SELECT f.before FROM seg f WHERE f.n = 1) AS bytes
     ), rest AS (
         -- The size that remains if all earlier segments are deleted.
@@ -35,6 +36,7 @@ LANGUAGE sql STABLE AS $$
     ), last AS (
         SELECT max(r.base_offset) AS base_offset FROM rest r
     ), each AS (
+        -- For each limit, the first segment from which the rest fits, or else the last that was read.
         SELECT coalesce(min(r.base_offset) FILTER (WHERE r.bytes <= p_max_bytes), max(l.base_offset)) AS by_bytes,
                coalesce(min(r.base_offset) FILTER (WHERE r.frames <= p_max_messages), max(l.base_offset)) AS by_messages
         FROM rest r CROSS JOIN last l

@@ -18,14 +18,15 @@ CREATE OR REPLACE FUNCTION queen._slowest_active(
 ) RETURNS bigint
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_idle text[];
-    v_started text[];
+    v_idle text[]; -- at first the idle groups without a cursor here; in the end all that are ignored
+    v_started text[]; -- the idle groups with a cursor here
 BEGIN
     IF EXISTS (SELECT FROM queen.group_resets r WHERE r.queue_id = p_queue_id) THEN
         RETURN NULL;
     ELSIF coalesce(cardinality(p_idle_groups), 0) = 0 THEN
         RETURN (SELECT min(g.finished_to) FROM queen._read_positions(p_partition_id, p_queue_id) g);
     END IF;
+    -- A group with a live lease, on its cursor (worker_id is the lease's id) or on an open message, is not idle.
     SELECT array_agg(g.consumer_group) FILTER (WHERE NOT g.has_cursor),
            array_agg(g.consumer_group) FILTER (WHERE g.has_cursor)
     INTO v_idle, v_started
@@ -39,6 +40,7 @@ BEGIN
             WHERE l.partition_id = p_partition_id AND l.consumer_group = ANY (v_started)
             FOR NO KEY UPDATE SKIP LOCKED);
     END IF;
+    -- p_idle_groups was computed earlier, so check each group's activity again.
     v_idle := ARRAY(SELECT i.grp FROM unnest(v_idle || v_started) i (grp)
         WHERE queen._is_idle(p_queue_id, i.grp, p_idle_before, p_no_lock));
     RETURN (

@@ -25,8 +25,10 @@ DECLARE
     c_max_bytes CONSTANT integer := 131072;
     v_ids uuid[];
     r_cuts queen.retention_cut_row[];
+    -- The partitions that are left to log_sweep_step_v1. At first, these are the ones with hidden rows.
     v_large uuid[] := ARRAY(SELECT p.id FROM queen.log_partitions p WHERE p.id = ANY (p_partition_ids) AND (p.reclaimed_to < p.log_start) IS TRUE);
 BEGIN
+    -- A partition is small if all its cuts together are complete and within the limits.
     SELECT array_agg(cuts.partition_id) FILTER (WHERE cuts.is_small), array_agg(cuts.cut) FILTER (WHERE cuts.is_small),
         v_large || array_agg(cuts.partition_id) FILTER (WHERE NOT cuts.is_small)
     INTO v_ids, r_cuts, v_large
@@ -37,6 +39,8 @@ BEGIN
             least(p_max_rows, c_max_frames), c_max_frames, p_no_lock => false) x
         WINDOW w AS (PARTITION BY x.partition_id)
     ) cuts
+    -- A group with passed_before may have no cursor here. It needs one before it loses messages, and a cut waits if that cannot be
+    -- created now. CASE ensures that the function, which writes, is called only for those cuts.
     WHERE CASE WHEN cuts.is_small AND EXISTS (
             SELECT FROM queen.consumer_groups_metadata m WHERE m.queue_id = r_rules.queue_id AND m.passed_before IS NOT NULL)
         THEN queen._keep_passed_positions(cuts.partition_id, r_rules.queue_id, cuts.boundary) ELSE true END;
@@ -44,6 +48,7 @@ BEGIN
     RETURN QUERY
     SELECT given.id, coalesce(removed.segments, 0)::integer, coalesce(removed.frames, 0)::bigint,
         CASE WHEN given.id = ANY (v_large) THEN 'more'
+            -- If an old first segment has stayed, finished ones behind it may still have to be emptied.
             WHEN (part.oldest_live_at < r_rules.completed_before) IS NOT TRUE THEN 'done'
             WHEN queen._has_segments_to_empty(given.id, r_rules.completed_before) THEN 'more'
             ELSE 'done' END
@@ -72,6 +77,7 @@ BEGIN
         CROSS JOIN LATERAL (SELECT x.ctid AS row, x.id, x.txns_start, x.txns_reclaimed_to FROM queen.log_partitions x
             WHERE x.id = given.id OFFSET 0) part
         CROSS JOIN LATERAL queen._expired_hashes(part.id, part.txns_start, given.before, 20, 100) expired
+        -- No row is hidden, some have expired, and the row after them has not, so these are all.
         WHERE part.txns_reclaimed_to = part.txns_start AND expired.hash_rows > 0 AND (expired.first_at < given.before) IS NOT TRUE
     ), deleted AS (
         DELETE FROM queen.log_txns t WHERE t.ctid = ANY (ARRAY(

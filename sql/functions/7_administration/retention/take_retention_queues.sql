@@ -1,6 +1,9 @@
 /*
  * Returns the next 1,000 queues in id order and stores the position, or NULL for all queues if there is no position.
  *
+ * The position is scanned_id, which is reset after the last queue. scanned_to only tells whether there is a position: it is
+ * -infinity if not.
+ *
  * Locks:     the position's row.
  */
 CREATE OR REPLACE FUNCTION queen._take_retention_queues() RETURNS uuid[]

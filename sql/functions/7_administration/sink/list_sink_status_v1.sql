@@ -26,21 +26,21 @@ BEGIN
             WHEN greatest(lease.next_due_at, lease.lease_until, live.created_at) < clock_timestamp() - interval '5 minutes'
                 THEN 'stopped'
             ELSE coalesce(archive.failure, 'ok')
-        END,
-        archive.destination, archive.owner, queen._clamp_time(nullif(archive.archived_until, 'epoch')),
+        END AS state,
+        archive.destination, archive.owner, queen._clamp_time(nullif(archive.archived_until, 'epoch')) AS archived_until,
         CASE WHEN presence.missing THEN 0
             ELSE queen._age_seconds(least(coalesce(nullif(archive.archived_until, 'epoch'), live.created_at), v_stalled_at))
-        END::bigint,
+        END::bigint AS lag_seconds,
         archive.windows, archive.records, archive.bytes,
         archive.records_lost + (
             SELECT coalesce(sum(x.records), 0)::bigint FROM queen.sink_losses x
-            WHERE x.queue = archive.queue AND x.sink = archive.sink),
+            WHERE x.queue = archive.queue AND x.sink = archive.sink) AS records_lost,
         live.created_at IS NOT NULL AND (live.retention_sink_hold = archive.sink
-            OR archive.sink IN (SELECT h.sink FROM queen._holding_archives(live.whole, clock_timestamp()) h)),
+            OR archive.sink IN (SELECT h.sink FROM queen._holding_archives(live.whole, clock_timestamp()) h)) AS hold,
         archive.last_commit_at,
         CASE WHEN clock.ahead THEN format('the database clock stepped back, and the sink waits until %s; if the clock is '
-            'right now, call queen.repair_clock_v1()', queen._utc(clock.until)) ELSE archive.last_error END,
-        CASE WHEN clock.ahead THEN coalesce(v_stalled_at, clock_timestamp()) ELSE archive.last_error_at END,
+            'right now, call queen.repair_clock_v1()', queen._utc(clock.until)) ELSE archive.last_error END AS last_error,
+        CASE WHEN clock.ahead THEN coalesce(v_stalled_at, clock_timestamp()) ELSE archive.last_error_at END AS last_error_at,
         archive.safe_time_held_by
     FROM queen.sink_queues archive
     CROSS JOIN LATERAL (
@@ -53,6 +53,7 @@ BEGIN
     ) live ON true
     CROSS JOIN LATERAL (SELECT live.created_at IS NULL AND NOT queen._sink_is_active(archive) AS missing) presence
     CROSS JOIN LATERAL (
+        -- ahead means that the stored times or the pointer are over a minute in the future, because the clock has stepped back.
         SELECT t.until, t.until > v_soon AS ahead FROM greatest(v_latest, queen._clamp_time(archive.archived_until)) t (until)
     ) clock
     ORDER BY archive.sink, archive.queue;

@@ -34,6 +34,7 @@ DECLARE
     v_position bigint;
     v_only_group text;
 BEGIN
+    -- 1. Check the arguments and the queue.
     PERFORM queen._require_read_committed();
     PERFORM queen._check_name(p_queue, 'queue'), queen._check_name(p_source, 'p_source');
     PERFORM queen._check_push(r_push, p_payloads, p_transaction_ids, p_keys, p_trace_ids, p_producer_subs, p_headers);
@@ -51,9 +52,12 @@ BEGIN
     PERFORM queen._raise('QN409', format('task %s is unique, and a restore could run equal jobs at the same time; restore into another '
         'queue, and enqueue the payloads from there', to_json(p_queue)), 'queue')
     FROM queen._message_rules(v_tenant, ARRAY[p_queue]) m WHERE m.rules ?| '{unique,needsUniqueKey}';
+    -- An envelope is an encrypted payload, which has the member authTag. Record that the queue now holds some. strpos spares most
+    -- payloads the parsing.
     UPDATE queen.queues q SET was_encrypted = true
     WHERE q.id = r_queue.id AND NOT queen._may_hold_envelopes(q) AND EXISTS (
         SELECT FROM unnest(p_payloads) x WHERE CASE WHEN strpos(x, '"authTag"') > 0 THEN queen._are_envelopes(ARRAY[x]) END);
+    -- 2. Lock the position, which shows whether the batch has already been stored.
     INSERT INTO queen.sink_restores (queue_id, source, position) VALUES (r_queue.id, p_source, 0)
     ON CONFLICT DO NOTHING;
     SELECT r.position INTO v_position FROM queen.sink_restores r
@@ -62,6 +66,7 @@ BEGIN
     IF v_position <> p_from THEN
         RETURN v_position;
     END IF;
+    -- 3. Store the messages, and move the position.
     IF cardinality(p_payloads) > 0 AND r_queue.numbered_partitions > 0 THEN
         v_rows := queen._push_numbered(v_tenant, p_queue,
             queen._restored_numbers(r_queue, p_partitions, p_counts, p_keys, p_headers), p_payloads, p_transaction_ids,

@@ -43,6 +43,7 @@ BEGIN
     ELSIF EXISTS (SELECT FROM queen.system_state s WHERE s.key = v_key) THEN
         DELETE FROM queen.system_state s WHERE s.key = v_key;
     END IF;
+    -- Register the new queues. The sink is as old as its first registration, and epoch stands for a queue's first message.
     WITH added AS (
         INSERT INTO queen.sink_queues (queue, sink, archived_until)
         SELECT n.name, p_sink, CASE
@@ -66,7 +67,7 @@ BEGIN
     INSERT INTO queen.maintenance_leases (task, period_ms)
     SELECT queen._sink_lease_name(p_sink, a.queue), 2000 FROM added a
     ON CONFLICT DO NOTHING;
-    v_postponed_to := clock_timestamp() - least(cardinality(v_queues) - 20, 2400) * interval '100 ms';
+    v_postponed_to := clock_timestamp() - least(cardinality(v_queues) - 20, 2400) * interval '100 ms'; -- 2,400 make four minutes
     RETURN ARRAY(
         SELECT archive.queue
         FROM queen.sink_queues archive
@@ -76,10 +77,12 @@ BEGIN
         LEFT JOIN (SELECT DISTINCT x.queue FROM queen.sink_losses x WHERE x.sink = p_sink) losses ON losses.queue = archive.queue
         WHERE archive.sink = p_sink AND (p_queues IS NULL OR archive.queue = ANY (p_queues))
           AND queen._sink_claimable(lease, p_holder)
-          AND (archive.has_intent OR losses.queue IS NOT NULL OR live.id IS NOT NULL AND (
+          -- An intent or a loss must be committed even for a deleted queue. An existing one is due after its postponement,
+          -- after a failure, or if it has been written since the pointer.
+          AND (archive.has_intent OR losses.queue IS NOT NULL OR (live.id IS NOT NULL AND (
               lease.next_due_at <= v_postponed_to OR archive.failure IS NOT NULL
               -- last_write_at is truncated to the second and can lag the newest write by another.
-              OR (SELECT w.written FROM queen._written_since(live.id, archive.archived_until - interval '2 seconds') w)))
+              OR (SELECT w.written FROM queen._written_since(live.id, archive.archived_until - interval '2 seconds') w))))
         ORDER BY lease.next_due_at);
 END $$;
 COMMENT ON FUNCTION queen.log_sink_due_v1(text, text, text[], bigint) IS

@@ -2,6 +2,9 @@
  * Returns the open intent of a queue, its next window, or how long to wait. Moves the pointer over a span that has no
  * messages or losses. The partitions are read after the safe time is computed, so no message before it is missed.
  *
+ * The result's action is resume, open or wait. A window ends at p_target_bytes or after p_max_window_ms, and p_poll_ms is the
+ * shortest wait.
+ *
  * Locks:     the pointer's row, the task's row and the row of sink_queues, after the window has been computed.
  * Isolation: READ COMMITTED only.
  * Bounds:    a binary search in each partition written since the pointer, and a few times the segment headers of the
@@ -36,7 +39,8 @@ BEGIN
         RETURN NEXT r_out;
         RETURN;
     END IF;
-    -- If the clock is ahead only for a moment, no mark may record it, and later messages would lie behind the pointer.
+    -- Make sure that no later message gets a time before v_began. Otherwise, if the clock is ahead only for a moment, no clock
+    -- mark may record that, and later messages would lie behind the pointer.
     PERFORM queen._raise_clock_floor(v_began);
     r_safe := queen._safe_time(r_out.t_start);
     r_safe.safe_time := least(r_safe.safe_time, v_began);
@@ -44,6 +48,7 @@ BEGIN
         queen._maintenance_period(p_max_window_ms));
 
     PERFORM queen._lock_sink(p_sink, p_queue, p_fence, r_out.version);
+    -- Write the first pointer, or move it over a time without messages.
     IF r_out.version IS NULL OR r_next.t_start > r_out.t_start THEN
         r_out.version := queen._put_sink_value(p_sink, p_queue, 'committed',
             coalesce((queen._sink_value(p_sink, p_queue, 'committed')).value, '{"k": 0}')
@@ -58,7 +63,8 @@ BEGIN
         r_out.action := 'open';
         r_out.t_end := r_next.t_end;
     ELSE
-        -- A window that is filling is checked often, unless it has so many partitions that the check is expensive.
+        -- A window that is filling is checked often, unless it has so many partitions that the check is expensive: the wait
+        -- is 20 times the duration of this call, up to a minute. An idle queue waits for the whole minute or p_max_window_ms.
         r_out.wait_ms := greatest(p_poll_ms, least(p_max_window_ms, 60000,
             CASE WHEN NOT r_next.idle THEN (extract(epoch FROM clock_timestamp() - v_began) * 20000)::bigint END));
     END IF;
@@ -82,10 +88,13 @@ LANGUAGE plpgsql STABLE AS $$
 DECLARE
     r_pointer queen.kv := queen._sink_value(p_sink, p_queue, 'committed');
     v_intent jsonb := (queen._sink_value(p_sink, p_queue, 'intent')).value;
-    r_out queen.sink_window_row := ROW('wait', 0, r_pointer.version, 1, NULL, 'epoch', '', '', '', '',
-        (r_pointer.value ? 'rewound') IS TRUE);
+    r_out queen.sink_window_row := ROW('wait', 0, r_pointer.version, -- action, wait_ms, version
+        1, NULL, 'epoch', -- k, t_start, t_end
+        '', '', '', '', -- format, compression, key, manifest
+        (r_pointer.value ? 'rewound') IS TRUE); -- whether a repair of the clock has moved the pointer back
 BEGIN
     IF r_pointer.version IS NULL THEN
+        -- A missing pointer is valid only before the first window. Otherwise t_start stays NULL, which raises the error below.
         SELECT a.archived_until INTO r_out.t_start FROM queen.sink_queues a
         WHERE a.queue = p_queue AND a.sink = p_sink AND a.windows = 0 AND v_intent IS NULL;
     ELSE
@@ -98,6 +107,7 @@ BEGIN
     ELSIF v_intent IS NULL OR queen._sink_number(v_intent -> 'k') < r_out.k THEN
         RETURN r_out;
     END IF;
+    -- The intent is not committed yet. It must be complete, and begin where the pointer ends.
     r_out.action := 'resume';
     r_out.t_end := queen._sink_time(v_intent -> 'tEnd');
     r_out.format := v_intent ->> 'format';

@@ -2,6 +2,8 @@
  * Returns a page of a queue's segments stamped in [p_start, p_end), by partition name (bytewise) and offset, starting
  * at p_partition and p_offset. A missing queue has none.
  *
+ * A full page ends with a row without payloads, whose partition and offset are the arguments for the next page.
+ *
  * Isolation: any; STABLE, so a page is read from one snapshot.
  * Bounds:    p_max_bytes (at most 8 MiB) plus one segment. A partition that is searched counts as 500 bytes.
  * Raises:    QN403 unless the session may act for the default tenant.
@@ -19,11 +21,11 @@ SET search_path = queen, pg_catalog, pg_temp
 AS $$
 DECLARE
     v_queue_id uuid := (SELECT q.id FROM queen._named_queue(queen._sink_tenant(), p_queue) q);
-    v_left bigint := least(greatest(p_max_bytes, 1), 8388608);
+    v_left bigint := least(greatest(p_max_bytes, 1), 8388608); -- the room on the page, in bytes
     r_part record;
     r_stop record;
     r_next queen.sink_segment_row_v2;
-    v_upto bigint;
+    v_upto bigint; -- the offset at which the page ends in this partition
 BEGIN
     PERFORM queen._require_whole_server();
     IF p_partition = 'Default'
@@ -62,6 +64,7 @@ BEGIN
             ORDER BY s.base_offset;
         END IF;
         IF v_left <= 0 THEN
+            -- Only the first two columns matter. p_end and r_part.id fill created_at and id_base.
             r_next := ROW(r_part.name, v_upto, p_end, r_part.id, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
             RETURN NEXT r_next;
             RETURN;

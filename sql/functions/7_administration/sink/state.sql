@@ -105,7 +105,11 @@ LANGUAGE sql STABLE AS $$
     LIMIT 1
 $$;
 
--- Estimates the uncompressed size of archived messages: their bytes and the other fields of each row.
+/*
+ * Estimates the uncompressed size of archived messages: their bytes and the other fields of each row.
+ *
+ * Those fields are taken as 200 bytes for each message.
+ */
 CREATE OR REPLACE FUNCTION queen._sink_weight(
     p_bytes bigint,
     p_messages bigint

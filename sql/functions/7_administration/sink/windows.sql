@@ -3,6 +3,9 @@
  * earlier. t_end is NULL until the window reaches the end of its UTC hour, p_max_age or p_target_bytes. STABLE, so
  * that messages and losses are read from one snapshot.
  *
+ * p_pointer is the time up to which the queue is archived, and p_safe the safe time. idle means that there is no message or loss
+ * since the pointer.
+ *
  * Bounds:    a binary search in each partition written since the pointer, and a few times the segment headers of the
  *            window.
  */
@@ -29,6 +32,7 @@ BEGIN
     IF p_safe <= p_pointer OR queen._sink_awaits_reclaim(p_queue, p_pointer) THEN
         RETURN;
     END IF;
+    -- Find the first segment since the pointer in each partition, and the weight of everything from there on.
     SELECT array_agg(h.id) AS ids, array_agg(f.base_offset) AS bases, min(f.created_at) AS first,
            sum(queen._sink_weight(h.head_cum - f.cum_before, h.head_offset + 1 - f.base_offset)) AS bytes
     INTO r_pending
@@ -66,12 +70,13 @@ CREATE OR REPLACE FUNCTION queen._sink_size_cut(
 ) RETURNS timestamptz
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    v_stamps timestamptz[];
+    v_stamps timestamptz[]; -- the times and weights of the earliest segments read so far, up to the target
     v_weights bigint[];
-    v_cut timestamptz;
-    v_step integer := 1;
+    v_cut timestamptz; -- the best end so far
+    v_step integer := 1; -- how many segments a round reads from each partition
 BEGIN
     WHILE p_partition_ids IS NOT NULL LOOP
+        -- The next segments of each remaining partition.
         WITH fresh AS MATERIALIZED (
             SELECT p.id, s.*
             FROM unnest(p_partition_ids, p_bases) p (id, base)
@@ -85,6 +90,7 @@ BEGIN
             ) s
             WHERE s.created_at < coalesce(v_cut, p_before)
         ), kept AS MATERIALIZED (
+            -- Merge them with the earlier ones by time, and keep those up to the first that reaches the target.
             SELECT array_agg(r.stamp) AS stamps, array_agg(r.weight) AS weights,
                    max(r.stamp) FILTER (WHERE r.total >= p_target_bytes) + interval '1 microsecond' AS cut
             FROM (
@@ -102,6 +108,7 @@ BEGIN
         INTO v_stamps, v_weights, v_cut, p_partition_ids, p_bases
         FROM kept k
         CROSS JOIN LATERAL (
+            -- A partition remains if it has filled its step and has not reached the end. With none, ids is NULL and the loop ends.
             SELECT array_agg(f.id) AS ids, array_agg(f.end_offset + 1) AS bases FROM fresh f
             WHERE f.n = v_step AND f.created_at < coalesce(k.cut, p_before)
         ) m;

@@ -1,6 +1,9 @@
 /*
- * The view jobs runs the search of 3_jobs/job_search once for each task, slice and state, page by page. Its shape lets PostgreSQL
- * leave out work:
+ * The view jobs runs the search of 3_jobs/job_search once for each task, slice and state, page by page. A slice is a range
+ * of the task's partitions. A page has a number of jobs, their places (runs), and the position of the next page. Each of its columns
+ * is read as an array, and the last join takes element n of every array for job n.
+ *
+ * The view's shape lets PostgreSQL leave out work:
  *
  * - A condition on queue or state applies to the rows that start a search.
  * - A recursive query produces a slice or a page only when it is read, so LIMIT ends the search.
@@ -20,6 +23,7 @@ CROSS JOIN LATERAL (
         SELECT f.* FROM queen.log_slice_task_v1(q.queue) f
         UNION ALL
         SELECT f.* FROM slice p, queen.log_slice_task_v1(q.queue, p.next_partition, p.partitions) f
+        -- A slice has a row for each state. running is the last, and only it names the next slice.
         WHERE p.state = 'running' AND p.next_partition IS NOT NULL
     )
     SELECT * FROM slice

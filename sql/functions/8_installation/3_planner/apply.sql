@@ -6,6 +6,7 @@ DECLARE
 BEGIN
     FOR r IN
         SELECT f.name, p.oid::regprocedure AS routine, f.clauses, (
+            -- A parameter that has two values, in the function's sets or in its own SET clauses (proconfig).
             SELECT min(split_part(a, '=', 1))
             FROM unnest(f.settings) a
             JOIN unnest(f.settings || p.proconfig) b ON split_part(a, '=', 1) = split_part(b, '=', 1) AND a <> b
