@@ -125,3 +125,23 @@ func TestRunMaintenanceRunsFeeds(t *testing.T) {
 	execScript(t, conn, `CALL queen.run_maintenance_v1()`)
 	poll(t, d, `SELECT count(*) = 1500 FROM queen.read_v2('topic', 'Default-0', 0, 5000)`)
 }
+
+func TestProcedureDoesNotCountAFailedRefreshAsARun(t *testing.T) {
+	t.Parallel()
+	d := dbtest.New(t)
+	run := func(sql string) {
+		_, err := d.Pool.Exec(t.Context(), sql)
+		require.NoError(t, err)
+	}
+	runs := func() (sum int) {
+		require.NoError(t, d.Pool.QueryRow(t.Context(),
+			`SELECT sum(runs) FROM queen.maintenance_leases WHERE task IN ('stats_refresh', 'retained_bytes')`).Scan(&sum))
+		return sum
+	}
+	run(`SELECT queen.push_v1('q', '1'); ALTER TABLE queen.stats RENAME TO missing`)
+	run(`CALL queen.log_maintain_statistics_v1('test')`)
+	require.Zero(t, runs())
+	run(`ALTER TABLE queen.missing RENAME TO stats`)
+	run(`CALL queen.log_maintain_statistics_v1('test')`)
+	require.Equal(t, 2, runs())
+}

@@ -136,6 +136,7 @@ func TestVerifyReportsEveryViolation(t *testing.T) {
 		for _, f := range found {
 			names = append(names, f.Check)
 			require.Contains(t, documented, f.Check)
+			require.NotContains(t, f.Finding, "hash row .. ", "a row that is missing has no range")
 			require.True(t, strings.HasPrefix(f.Finding, documented[f.Check]+": "), "%s is not explained: %s", f.Check, f.Finding)
 		}
 		require.Contains(t, names, c.check, c.sql)

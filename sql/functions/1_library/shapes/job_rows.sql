@@ -119,7 +119,7 @@ SELECT
     NULL::timestamptz AS stored_from -- for a delayed job, the time at which it is due
 WHERE false;
 
--- Where the job of a reference is; see _find_job. At most one of timer, canceled_at and partition_id is set.
+-- Where the job of a reference is; see _find_job. At most one of timer, canceled_at, partition_id and arrival is set.
 CREATE OR REPLACE VIEW queen._job_place AS
 SELECT
     NULL::queen.log_timers AS timer,

@@ -9,7 +9,7 @@ SELECT
 WHERE false;
 COMMENT ON VIEW queen.job_wait_row IS
 'Why a job does not run. cause is scheduled, paused, no_worker, no_key, backoff, behind, hold, limit, delay, sleep, signal, '
-'children or ready, and explanation is a sentence. blocked_by is the reference of the job that must finish first.';
+'mailbox, children, running, hook or ready, and explanation is a sentence. blocked_by is the reference of the job that must finish first.';
 
 -- Which jobs _select_jobs returns, and how many; see _parse_job_filter. NULL matches everything.
 CREATE OR REPLACE VIEW queen._job_filter AS

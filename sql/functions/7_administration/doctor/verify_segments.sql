@@ -78,8 +78,9 @@ LANGUAGE sql STABLE AS $$
            OR right(seg.id_base::text, 5) <> '00000' OR seg.before_id >= seg.id_base
         UNION ALL
         SELECT 'hash row',
-            coalesce(format('hash row %s..%s at %s for a segment %s..%s at %s', hash_row.base_offset, hash_row.end_offset,
-                hash_row.created_at, seg.base_offset, seg.end_offset, seg.created_at), 'no hash row')
+            CASE WHEN hash_row.base_offset IS NULL THEN 'no hash row'
+                ELSE format('hash row %s..%s at %s for a segment %s..%s at %s', hash_row.base_offset, hash_row.end_offset,
+                    hash_row.created_at, seg.base_offset, seg.end_offset, seg.created_at) END
         FROM (VALUES (1)) one (n) -- yields a row even if the hash row is missing
         LEFT JOIN queen.log_txns hash_row ON hash_row.partition_id = seg.partition_id AND hash_row.base_offset = seg.base_offset
         WHERE seg.base_offset >= seg.txns_start
