@@ -1,5 +1,13 @@
 -- Runs after the upgrade and checks the data that before.sql stored.
 
+-- Replaces the function of before.sql, because the private function that it calls now has other parameters.
+CREATE OR REPLACE FUNCTION pg_temp.apply_retention(p_queue text) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+    PERFORM queen._retention_step(m.partition_id, queen._retention_rules(p_completed_before => clock_timestamp() + interval '1 minute'))
+    FROM queen.read_v1(p_queue, 'p', p_max_rows => 1) m, generate_series(1, 4);
+END
+$$;
+
 -- Completes the jobs of a queue that are ready, one at a time, and returns their payloads in that order.
 CREATE FUNCTION pg_temp.run_jobs(p_queue text, p_group text DEFAULT NULL) RETURNS text[] LANGUAGE plpgsql AS $$
 DECLARE
