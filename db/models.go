@@ -306,7 +306,7 @@ type JobRuleRow struct {
 	Value   string
 }
 
-// Why a job does not run. cause is scheduled, paused, no_worker, no_key, backoff, behind, hold, limit, delay, sleep, signal, children or ready, and explanation is a sentence. blocked_by is the reference of the job that must finish first.
+// Why a job does not run. cause is scheduled, paused, no_worker, no_key, backoff, behind, hold, limit, delay, sleep, signal, mailbox, children, running, hook or ready, and explanation is a sentence. blocked_by is the reference of the job that must finish first.
 type JobWaitRow struct {
 	Cause       string
 	Explanation string
