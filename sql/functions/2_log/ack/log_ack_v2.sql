@@ -74,6 +74,7 @@ BEGIN
         v_whole_leases := queen._whole_batches(p_partition_ids, p_consumer_groups, p_lease_ids, v_ends, p_transaction_ids,
             p_statuses);
         IF cardinality(p_partition_ids) > 1 THEN
+            -- The other groups of a partition get a NULL lease, which matches no cursor.
             v_whole_leases := ARRAY(
                 SELECT CASE WHEN row_number() OVER (PARTITION BY u.id ORDER BY u.ord) = 1 THEN u.lease END
                 FROM unnest(p_partition_ids, v_whole_leases) WITH ORDINALITY u (id, lease, ord)
@@ -122,7 +123,7 @@ BEGIN
         -- Apply all groups of a cursor or none, so that a later one cannot overtake a skipped one.
         CONTINUE WHEN v_was_skipped AND r_group.id = r_ack.partition_id AND NOT queen._is_open_lease(r_group.lease_id)
             AND r_group.consumer_group = r_ack.consumer_group COLLATE "C";
-        IF r_group.owned IS NOT TRUE THEN
+        IF r_group.owned IS NOT TRUE THEN -- only the default tenant gets NULL, for a deleted queue or another tenant's partition
             RETURN QUERY SELECT r.* FROM generate_series(r_group.first_item - 1, r_group.last_item - 1) i,
                 queen._ack_result(i,
                     CASE WHEN NOT r_group.owned THEN 'partition not owned by tenant' ELSE 'consumer not found' END) r;
@@ -144,7 +145,7 @@ BEGIN
         RETURN QUERY
         SELECT a.item + r_group.first_item - 1, a.success, a.error, a.lease_released, a.dlq, a.noop, a.conflated
         FROM queen._apply_acks(r_ack) a;
-        v_was_skipped := NOT FOUND;
+        v_was_skipped := NOT FOUND; -- _apply_acks returns no rows for a cursor that it has skipped
     END LOOP;
     PERFORM queen._touch_partition_groups(v_touched_ids, v_touched_groups);
 END $$;

@@ -2,6 +2,13 @@
 -- through the partitions in id order. The caller runs them, and maintenance takes over if it stops. Until the last step,
 -- the group counts as paused and cannot register or create cursors, so its consumers never see a partial result. A lease
 -- in a partition that the reset has not reached can still be acknowledged, as if that had happened before the call.
+--
+-- A reset is a row of group_resets:
+--
+--   since       the time to which a seek moves the group, or NULL for a deletion. A seek to the end has since = started_at.
+--   mark        a time before which every push had committed when the reset began; the last step derives the new watermark from it
+--   last_id     the last partition that the steps have dealt with; it begins as the lowest uuid
+--   skipped     the unfinished messages that a seek has passed so far
 
 -- Returns the number of partitions that a step examines, and of open messages that it ends. A change that concerns no
 -- more partitions than that is made at once.
@@ -10,7 +17,7 @@ LANGUAGE sql IMMUTABLE AS $$
     SELECT 10000
 $$;
 
--- Reports whether the partitions of a queue that were written since p_since are too many for one step.
+-- Reports whether the partitions of a queue that were written since p_since, or with NULL all of them, are too many for one step.
 CREATE OR REPLACE FUNCTION queen._needs_steps(p_queue_id uuid, p_since timestamptz) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
@@ -52,8 +59,11 @@ BEGIN
 END $$;
 
 /*
- * Runs the next step of a reset, and returns the number of cursors that it has moved or deleted. The last step has no
- * partitions, because it locks the queue.
+ * Runs the next step of a reset, and returns the number of cursors that it has moved or deleted. A step is one of three kinds:
+ *
+ * - Usually it takes the next p_partitions partitions, and moves or deletes the group's cursors in those that belong to the queue.
+ * - If the first of them alone has too many open messages, it only removes some of those. The next step begins there again.
+ * - The last step ends the reset. It has no partitions, because it locks the queue.
  *
  * Locks:     the group's advisory locks; the queue row FOR KEY SHARE; partitions that lack a cursor FOR KEY SHARE; the cursors
  *            in partition id order; their open messages and outcomes. The last step locks the queue row FOR NO KEY UPDATE.
@@ -80,6 +90,7 @@ BEGIN
         RETURN 0;
     END IF;
     v_is_deletion := r_reset.since IS NULL;
+    -- 1. The last step lets deliveries continue, and replaces the group's watermark, which described the old positions.
     IF r_reset.last_id = c_end THEN
         PERFORM queen._end_reset(p_queue_id, p_group);
         IF v_is_deletion THEN
@@ -90,13 +101,15 @@ BEGIN
         RETURN 0;
     END IF;
 
-    -- Choose the partitions. The step ends before the one in which the open messages become too many. If that is the first,
-    -- the step only removes some of them.
+    -- 2. Choose the partitions. The scan covers those of all queues, so v_ids can be NULL. If it finds fewer than p_partitions, the
+    -- subscript is beyond the array, and v_last_id is NULL. oldest_live_at is NULL in an empty partition.
     SELECT (array_agg(p.id))[p_partitions], array_agg(p.id) FILTER (WHERE p.queue_id = p_queue_id),
         array_agg(p.id) FILTER (WHERE p.queue_id = p_queue_id AND p.oldest_live_at IS NOT NULL
             AND p.last_write_at >= queen._watermark_bound(date_trunc('second', r_reset.since)))
     INTO v_last_id, v_ids, v_written
     FROM (SELECT * FROM queen.log_partitions x WHERE x.id > r_reset.last_id ORDER BY x.id LIMIT p_partitions) p;
+    -- 3. Limit the open messages. OFFSET passes over as many as a step may end, and r_excess is the next one. Its place is the position
+    -- of its partition in v_ids. If there is no such message, place is NULL, and neither branch below is taken.
     SELECT chosen.id AS partition_id, chosen.place, opened."offset" INTO r_excess
     FROM unnest(v_ids) WITH ORDINALITY chosen (id, place)
     CROSS JOIN LATERAL (
@@ -105,6 +118,8 @@ BEGIN
     ) opened
     OFFSET queen._reset_batch_size() LIMIT 1;
     IF r_excess.place = 1 THEN
+        -- Remove the open messages before r_excess. Those up to the seek's target end as skipped. The later ones get no outcome,
+        -- because the cursor will move back before them. For a deletion, the target is the head.
         PERFORM queen._lock_cursors(p_queue_id, p_group, ARRAY[r_excess.partition_id], r_reset.since, p_offset => NULL);
         v_target := least(queen._reset_target(r_excess.partition_id, r_reset.since), r_excess."offset" - 1);
         v_skipped := queen._skip_open(r_excess.partition_id, p_group, -1, v_target, v_target);
@@ -112,6 +127,7 @@ BEGIN
         UPDATE queen.group_resets x SET skipped = x.skipped + v_skipped WHERE x.queue_id = p_queue_id AND x.consumer_group = p_group;
         RETURN 0;
     ELSIF r_excess.place > 1 THEN
+        -- End the step before that partition.
         v_ids := v_ids[: r_excess.place - 1];
         v_last_id := v_ids[r_excess.place - 1];
         v_written := ARRAY(SELECT w.id FROM unnest(v_written) w (id) WHERE w.id <= v_last_id);
@@ -119,13 +135,17 @@ BEGIN
     UPDATE queen.group_resets x SET last_id = coalesce(v_last_id, c_end)
     WHERE x.queue_id = p_queue_id AND x.consumer_group = p_group;
 
-    -- Delete or move their cursors. In a partition without later messages, a seek moves only a cursor that has not finished it.
+    -- 4. Delete or move their cursors.
     IF v_is_deletion THEN
         RETURN queen._delete_cursors(v_ids, p_group);
     END IF;
+    -- In a partition that is not in v_written, the target is the head, where a cursor that has finished it already is. From here on,
+    -- v_ids has only the unfinished ones among those partitions, and so no longer overlaps v_written.
     v_ids := queen._unfinished_among(p_queue_id, p_group, ARRAY(SELECT unnest(v_ids) EXCEPT SELECT unnest(v_written)));
     PERFORM queen._lock_cursors(p_queue_id, p_group, v_ids || v_written, r_reset.since, p_offset => NULL);
-    -- Until its start had committed, the group could complete later messages, which a seek to the end must not repeat.
+    -- A seek to the end aims at the time started_at, but consumers went on until _begin_reset had committed. They may have completed
+    -- messages from after that time, which moving back would repeat. So leave out each partition whose cursor has delivered
+    -- (claimed_at), has no open messages (next_due), and is already beyond the target.
     IF r_reset.since = r_reset.started_at THEN
         v_written := ARRAY(
             SELECT head.id FROM queen.partition_head head
@@ -140,7 +160,7 @@ BEGIN
     RETURN r_seek.cursors;
 END $$;
 
--- Returns the position to which a seek in steps moves the cursor of a partition.
+-- Returns the position to which a seek in steps moves the cursor of a partition. With a NULL p_since, that is the head.
 CREATE OR REPLACE FUNCTION queen._reset_target(p_partition_id uuid, p_since timestamptz) RETURNS bigint
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
@@ -166,6 +186,7 @@ DECLARE
 BEGIN
     ran := false;
     -- A loop, so that a blocked or failing reset does not delay the others.
+    -- Only the caller's steps set continued_at. A time in the future, after the clock has stepped back, also counts as abandoned.
     FOR r_reset IN
         SELECT x.queue_id, x.consumer_group FROM queen.group_resets x
         WHERE x.continued_at NOT BETWEEN now() - interval '10 seconds' AND clock_timestamp()

@@ -4,9 +4,16 @@
  * lease is not active, if its offset is outside the lease, or if its cursor is locked or appears earlier in the arrays.
  * A NULL p_tenant_id matches any tenant. p_from_worker means that no output of these messages can follow.
  *
- * The arrays have an element for each lease. In the update, lease.upto is the last offset to complete, and lease.first_offset the
- * first. The columns of the lease and of the attempts are cleared unless lease.partial is true. queue.records tells whether the queue
- * is a task's, and is NULL if the tenant may not complete anything in it.
+ * The arrays have an element for each lease. p_offsets can also be NULL as a whole, which completes every lease in full, because
+ * unnest pads the shorter arrays with NULLs. The subquery lease has these columns:
+ *
+ *   first_offset, upto  the first and last offset to complete
+ *   partial             true if the lease continues. It is false if the given offset is the lease's last, and NULL if none is
+ *                       given; both end the lease, and clear the columns of the lease and of its attempts.
+ *   committed           the cursor's position before the update
+ *   earlier             the whole cursor before the update, or NULL if no outcome can need it
+ *   records             from _completing_queue: whether the queue is a task's; NULL if the tenant may not complete anything in it
+ *   compacted           from _completing_queue: messages have been removed from the partition, so some offsets have none
  *
  * Locks:     the cursors, FOR UPDATE SKIP LOCKED; see also _touch_group. Never waits.
  */
@@ -47,6 +54,8 @@ BEGIN
             completed_lease_id = CASE WHEN lease.partial THEN c.completed_lease_id ELSE c.worker_id END,
             batch_retry_count = CASE WHEN lease.partial THEN c.batch_retry_count ELSE 0 END,
             last_error = CASE WHEN lease.partial THEN c.last_error END,
+            -- The stack is that of the message that failed last. A retry begins with it, so even a partial completion passes it.
+            -- last_error can stay until the lease ends, because last_error_offset shows its readers that it is out of date.
             last_stack = NULL, stalled_since = NULL,
             attempt_offset = CASE WHEN lease.partial THEN c.attempt_offset END,
             attempt_count = CASE WHEN lease.partial THEN c.attempt_count ELSE 0 END
@@ -59,14 +68,16 @@ BEGIN
             ) given
             CROSS JOIN LATERAL queen._completing_queue(p_tenant_id, given.id, v_first_queue, v_first_records) queue
             CROSS JOIN LATERAL (
-                -- partial is true if the lease continues. earlier is the cursor before the update, if an outcome may need it.
+                -- attempt_offset is where the batch began. It is beyond committed + 1 if retention had deleted the messages between:
+                -- with the cursor at 4 and the log start at 10, the batch begins at 10. After a partial ack, committed + 1 is higher.
                 SELECT x.ctid, x.committed, coalesce(given.upto, x.batch_end) AS upto, given.upto < x.batch_end AS partial,
                        greatest(x.committed + 1, x.attempt_offset) AS first_offset,
                        CASE WHEN queue.records OR x.lease_conflated THEN x END AS earlier
                 FROM queen.log_consumers x
                 WHERE x.partition_id = given.id AND x.consumer_group = given.consumer_group AND queue.records IS NOT NULL
                   AND x.worker_id = given.lease_id COLLATE "C" AND x.lease_expires_at > v_now
-                  -- The offset must lie in the unfinished part of the batch.
+                  -- The offset must lie in the unfinished part of the batch: from 13 to 19 if the batch ends at 19 and the cursor is
+                  -- at 12. least matters only for a damaged cursor that is already at or beyond batch_end, whose lease can still end.
                   AND coalesce(given.upto, x.batch_end) BETWEEN least(x.committed + 1, x.batch_end) AND x.batch_end
                 FOR UPDATE SKIP LOCKED
             ) locked
@@ -98,7 +109,9 @@ BEGIN
         END IF;
         IF r_done.has_outcome THEN
             v_outcomes := array_append(v_outcomes, queen._completion_outcome(r_done.earlier, r_done.upto));
-            IF p_from_worker AND (r_done.earlier).committed >= (r_done.earlier).attempt_offset THEN -- an ack has preceded this one
+            -- If the cursor was already inside the batch, an earlier ack has completed jobs whose outputs the worker may not have sent
+            -- yet, and has marked those as awaited (awaited_outputs.sql). The worker has now sent all, so _end_awaiting deletes the marks.
+            IF p_from_worker AND (r_done.earlier).committed >= (r_done.earlier).attempt_offset THEN
                 PERFORM queen._end_awaiting(p_tenant_id, r_done.partition_id, (r_done.earlier).worker_id, r_done.upto);
             END IF;
         END IF;

@@ -16,6 +16,7 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._cancellation_mode(p_partition_id uuid, p_group text, p_offset bigint) RETURNS text
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
+    -- There can be two rows, one for all groups and one for this group. A mode other than final takes precedence.
     RETURN (
         SELECT coalesce(min(x.mode) FILTER (WHERE x.mode <> 'final'), min(x.mode)) FROM queen.log_cancellations x
         WHERE x.partition_id = p_partition_id AND x."offset" = p_offset AND x.consumer_group IN ('', p_group));
@@ -41,6 +42,7 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._check_locked_cursor(r_check queen.job_checks) RETURNS queen.job_checks
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
+    -- The request is returned, and so repeated, only if one of them must be tried again. bool_and is NULL if none is left.
     RETURN CASE WHEN NOT (
         SELECT bool_and(queen._try_cancellation(x)) FROM queen.log_cancellations x
         WHERE x.partition_id = r_check.partition_id AND x."offset" = r_check."offset") THEN r_check END;
@@ -94,6 +96,7 @@ DECLARE
     r_message queen.log_open_messages;
     v_passed boolean;
 BEGIN
+    -- The message is either above the cursor, which then passes it, or open. v_passed stays NULL if no cursor qualifies.
     SELECT queen._pass_canceled(locked.cursor, p_open_before => NULL) INTO v_passed
     FROM (
         SELECT c FROM queen.log_consumers c

@@ -9,6 +9,19 @@
  *
  * It sends no hint (a notification to the servers), because it leaves nothing for the other workers of the group.
  *
+ * r_partition begins as a copy of the partition's row, which may lag behind the newest segment. Phase 2 overwrites three of its fields:
+ *
+ *   last_stamp  the timestamp of the newest segment
+ *   last_cum    the partition's total of bytes, including the new jobs
+ *   highest     the highest id that the partition has stored, from the sidecar row of that segment
+ *
+ * If the partition has no segment, these and v_first become NULL. If only the sidecar row is gone, highest does. The update of the
+ * cursor then matches no row. It is the first write, and holds all remaining conditions, so the function can still decline after it.
+ *
+ * One of those conditions concerns clock marks (../log/clock_floor.sql). A group's watermark advances to such a mark, and its pops skip
+ * the partitions that were last written before it. A mark after v_stamp means that the clock has stepped back, and that other groups
+ * could miss the segment. The general code then gives it a later timestamp.
+ *
  * Locks:     the arrivals, a pooled partition and the cursor, all SKIP LOCKED.
  * Isolation: READ COMMITTED.
  */
@@ -31,13 +44,14 @@ DECLARE
     v_id_base uuid;
     v_lease text;
 BEGIN
-    -- Lock the arrivals and the partition.
+    -- 1. Lock the arrivals and the partition.
     SELECT count(*)::integer AS frames, array_agg(arrived.ctid) AS tids, array_agg(arrived.id::text) AS ids,
         array_agg(arrived.payload) AS payloads,
         CASE WHEN count(arrived.headers) > 0 THEN array_agg(arrived.headers) END AS headers,
         sum(36 + octet_length(arrived.payload) + coalesce(octet_length(arrived.headers), 0)) AS bytes, -- an id has 36 characters
         min(arrived.id::text COLLATE "C") AS lowest, max(arrived.id::text COLLATE "C") AS highest,
         tstzrange(min(arrived.enqueued_at), max(arrived.enqueued_at), '[]') AS enqueued,
+        -- The sum is 0 only for a job with normal priority (the base 0) and without a key, cancellation or signal.
         max(arrived.priority_base + num_nonnulls(arrived.key, arrived.canceled_at, arrived.signal_hash)) = 0 AS are_plain
     INTO r_jobs
     FROM (
@@ -52,8 +66,7 @@ BEGIN
     ELSIF r_jobs.frames > v_max_jobs OR NOT r_jobs.are_plain THEN
         RETURN NULL;
     END IF;
-    -- written_at is NULL if the partition row must be updated whatever its age. highest will be the highest id that the partition has
-    -- stored. The pool with the base 0 is that of normal priority.
+    -- written_at is NULL if the partition row must be updated whatever its age. The pool with the base 0 is that of normal priority.
     SELECT p.id, p.name, p.log_start, p.txns_start, p.last_offset, p.last_stamp, p.last_cum,
         CASE WHEN NOT p.settled AND p.oldest_live_at IS NOT NULL AND p.oldest_txn_at IS NOT NULL THEN p.last_write_at END AS written_at,
         NULL::text COLLATE "C" AS highest
@@ -63,8 +76,7 @@ BEGIN
         RETURN NULL;
     END IF;
 
-    -- Find the partition's end, and move the cursor if it is there.
-    -- The partition row may lag behind its newest segment. last_cum becomes the partition's total of bytes, including the new jobs.
+    -- 2. Read the partition's end from its newest segment into v_first and r_partition, and move the cursor if it is at that end.
     SELECT greatest(r_partition.last_offset, s.end_offset) + 1, greatest(r_partition.last_stamp, s.created_at),
         s.cum_bytes + r_jobs.bytes, (
         SELECT t.high FROM queen.log_txns t
@@ -83,16 +95,16 @@ BEGIN
         SELECT x.ctid FROM queen.log_consumers x
         WHERE x.partition_id = r_partition.id AND x.consumer_group = r_pop.consumer_group AND x.committed = v_first - 1
           AND queen._is_clean(x, v_now) -- it has no lease or back-off, and no open message is due
-          AND r_partition.highest IS NOT NULL -- the newest segment still has its sidecar row
+          AND r_partition.highest IS NOT NULL -- there is a newest segment, and it still has its sidecar row
           AND r_jobs.enqueued <@ queen._prompt_arrivals(v_stamp) -- the jobs are recent enough to be found by their time
-          AND NOT EXISTS (SELECT FROM queen.clock_marks m WHERE m.marked_at > v_stamp) -- no watermark can be later
+          AND NOT EXISTS (SELECT FROM queen.clock_marks m WHERE m.marked_at > v_stamp) -- the clock has not stepped back
         FOR UPDATE SKIP LOCKED)
     RETURNING c.next_due INTO v_next_due;
     IF NOT FOUND THEN
         RETURN NULL;
     END IF;
 
-    -- Store the segment and its ids.
+    -- 3. Store the segment and its ids.
     v_seed := queen._id_seed(r_partition.id);
     FOREACH v_id IN ARRAY r_jobs.ids LOOP
         v_hashes := array_append(v_hashes, hashtextextended(v_id, v_seed));
@@ -120,7 +132,7 @@ BEGIN
         PERFORM queen._announce_change();
     END IF;
 
-    -- Lease the jobs. r_pop.workers has one name for all, or one for each lease.
+    -- 4. Lease the jobs. r_pop.workers has one name for all, or one for each lease.
     v_lease := queen._draw_open_lease_id(r_partition.id, v_first, 1);
     INSERT INTO queen.log_open_messages (partition_id, consumer_group, "offset", lease_id, due_at, leased_at,
         lease_ahead, lease_shared, worker_name)
@@ -129,9 +141,10 @@ BEGIN
         nullif(r_pop.workers[CASE WHEN cardinality(r_pop.workers) > 1 THEN m.at - v_first + 1 ELSE 1 END], '')
     FROM (SELECT generate_series(v_first, v_last) AS at) m;
     PERFORM queen._touch_group(r_pop.queue_id, r_pop.consumer_group, r_pop.lease_seconds);
-    RETURN ARRAY[ROW(r_partition.id, r_partition.name, v_last /* head_offset */, NULL /* skipped */, v_lease, v_until,
-        1 /* delivery_attempt */, v_stamp /* created_at */, v_id_base, v_first /* segment_base */, NULL /* message_ids */, v_first, v_last,
-        r_jobs.payloads, r_jobs.ids, NULL /* keys */, NULL /* trace_ids */, NULL /* producer_subs */, NULL /* offsets */, r_jobs.headers,
-        NULL /* handling */, date_part('epoch', v_next_due - v_now) /* due_in_seconds */,
-        CASE WHEN r_pop.retry_limit <= 0 THEN v_last END /* last_attempt_to */, NULL /* journaled */)::queen.slice_row];
+    RETURN ARRAY[ROW(r_partition.id, r_partition.name, v_last, NULL, -- partition_id, partition, head_offset, skipped
+        v_lease, v_until, 1, v_stamp, v_id_base, -- lease_id, lease_expires_at, delivery_attempt, created_at, id_base
+        v_first, NULL, v_first, v_last, r_jobs.payloads, -- segment_base, message_ids, first_offset, last_offset, payloads
+        r_jobs.ids, NULL, NULL, NULL, NULL, r_jobs.headers, -- transaction_ids, keys, trace_ids, producer_subs, offsets, headers
+        NULL, date_part('epoch', v_next_due - v_now), -- handling, due_in_seconds
+        CASE WHEN r_pop.retry_limit <= 0 THEN v_last END, NULL)::queen.slice_row]; -- last_attempt_to, journaled
 END $$;

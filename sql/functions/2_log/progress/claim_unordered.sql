@@ -55,6 +55,7 @@ BEGIN
       AND c.committed < v_head AND (c.claimed_at >= p_listed_at) IS NOT TRUE
     FOR UPDATE SKIP LOCKED;
     IF NOT FOUND THEN
+        -- Either there is nothing to deliver, or the result is NULL and the general code must decide.
         RETURN CASE WHEN queen._has_nothing_due(p_id, r_pop.consumer_group, v_head, v_now) THEN '{}'::queen.slice_row[] END;
     END IF;
 
@@ -82,7 +83,7 @@ BEGIN
     v_lease := queen._draw_open_lease_id(p_id, v_first, 1);
     v_end := v_last;
     LOOP -- backward, because the newest segment has been read
-        IF (r_segment.base_offset <= v_end) IS NOT TRUE THEN
+        IF (r_segment.base_offset <= v_end) IS NOT TRUE THEN -- r_segment begins after v_end, or none has been read
             SELECT * INTO r_segment FROM queen.log_segments s
             WHERE s.partition_id = p_id AND s.base_offset BETWEEN v_log_start AND v_end ORDER BY s.base_offset DESC LIMIT 1;
         END IF;
@@ -99,8 +100,10 @@ BEGIN
                 RETURN NULL;
             END IF;
         END IF;
-        v_slices := array_prepend(ROW(p_id, v_partition, v_head, NULL /* skipped */, v_lease, v_until, 1 /* delivery_attempt */,
-            r_segment.created_at, r_segment.id_base, r_segment.base_offset, r_segment.message_ids, v_offset, v_end, v_payloads,
+        v_slices := array_prepend(ROW(p_id, v_partition, v_head, NULL, -- partition_id, partition, head_offset, skipped
+            v_lease, v_until, 1, -- lease_id, lease_expires_at, delivery_attempt
+            r_segment.created_at, r_segment.id_base, r_segment.base_offset /* segment_base */, r_segment.message_ids,
+            v_offset, v_end, v_payloads, -- first_offset, last_offset, payloads
             r_segment.transaction_ids[v_low : v_high], r_segment.keys[v_low : v_high], r_segment.trace_ids[v_low : v_high],
             r_segment.producer_subs[v_low : v_high], r_segment.offsets, r_segment.headers[v_low : v_high], NULL /* handling */,
             date_part('epoch', v_next_due - v_now) /* due_in_seconds */,

@@ -1,8 +1,13 @@
 /*
  * The short path of _advance_cursors and _complete_messages for one whole lease. Returns the number of its offsets.
- * p_offset, if given, must be its end, and p_transaction_id must identify its only message. Returns NULL, having
- * written nothing, if the row is locked, the lease is conflated, partly completed or not active, or the partition is
- * not the tenant's. With p_offset it also declines an ordered lease in a compacted partition, where the result would not
+ * A caller gives at most one of the last two parameters, which selects the kind of ack:
+ *
+ *   p_offset          by offset, as workers send it (log_complete_v1); the lease must end at that offset
+ *   p_transaction_id  by id (ack_v1, log_ack_v2); the lease must have only that message
+ *   neither           of the whole lease, whatever it has (ack_lease_v1)
+ *
+ * Returns NULL, having written nothing, if the row is locked, the lease is conflated, partly completed or not active, or the
+ * partition is not the tenant's. With p_offset it also declines an ordered lease in a compacted partition, where the result would not
  * be the number of messages. Without it, it declines a job whose output may have to be awaited.
  *
  * Locks:     the cursor or the open message, FOR UPDATE SKIP LOCKED; see also _touch_group. Never waits.
@@ -23,7 +28,7 @@ DECLARE
     v_hash bigint;
     v_worker text;
     v_was_long boolean;
-    v_is_open boolean := queen._is_open_lease(p_lease_id);
+    v_is_open boolean := queen._is_open_lease(p_lease_id); -- the lease is on an open message, and not on the cursor
 BEGIN
     -- One statement finds the queue, the group's recent activity, and whether the queue is a task's.
     SELECT p.queue_id, EXISTS (
@@ -49,7 +54,8 @@ BEGIN
           AND m.lease_id = p_lease_id COLLATE "C" AND m.due_at > clock_timestamp() AND queen._is_single_lease(m.lease_id)
         FOR UPDATE SKIP LOCKED;
     ELSE
-        -- No part of the batch may have been completed. It must end at p_offset, or if the ack names an id, at its first message.
+        -- The batch must begin directly after the cursor (attempt_offset), so no part of it has been completed. The three arguments
+        -- of coalesce are where it must end: at p_offset; anywhere, for an ack of the whole lease; or for an id, at its first message.
         SELECT c.ctid, c.batch_end, c.batch_end - c.committed, c.worker_name INTO v_tid, v_last_offset, v_offset_count, v_worker
         FROM queen.log_consumers c
         WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group AND c.worker_id = p_lease_id COLLATE "C"
@@ -57,7 +63,8 @@ BEGIN
           AND c.batch_end = coalesce(p_offset, CASE WHEN p_transaction_id IS NULL THEN c.batch_end END, c.attempt_offset)
         FOR UPDATE SKIP LOCKED;
     END IF;
-    -- Workers complete by offset. Any other ack of a worker's job may be followed by its output.
+    -- A worker completes by offset, once it has sent the job's output. An ack of another kind, as from SQL in a handler, can precede
+    -- that output. The general code must then record that the output is awaited (awaited_outputs.sql).
     IF NOT FOUND OR (p_offset IS NULL AND v_records_completions AND queen._may_be_worker(v_worker)) THEN
         RETURN NULL;
     ELSIF p_transaction_id IS NOT NULL THEN

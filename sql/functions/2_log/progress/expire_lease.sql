@@ -24,7 +24,8 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_after queen.log_consumers := queen._without_lease(r_cursor);
     r_queue queen.queues := queen._group_policy((SELECT q FROM queen.queues q WHERE q.id = p_queue_id), r_cursor.consumer_group);
-    -- The message that the consumer was running, and how many of its leases have expired with this one.
+    -- The message that the consumer was running, and how many of its leases have expired with this one. It is the only one that a
+    -- conflated or single delivery had, and otherwise the first that has not been acknowledged.
     v_offset bigint := CASE WHEN r_cursor.lease_conflated OR r_cursor.attempt_offset = r_cursor.batch_end
         THEN r_cursor.batch_end ELSE r_cursor.committed + 1 END;
     v_expiries integer := CASE

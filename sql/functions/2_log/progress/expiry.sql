@@ -131,8 +131,9 @@ BEGIN
         ORDER BY x."offset" LIMIT 1);
 END $$;
 
--- Reports whether a row version is still the newest, given its system columns. A transaction that locks a row and then
--- updates it leaves its id in both. The function is inlined.
+-- Reports whether a row version is still the newest, given its system columns. xmax is 0 unless a transaction has locked,
+-- updated or deleted it. A transaction that locks a row and then updates it leaves its id in both columns of the new version. The
+-- function is inlined.
 CREATE OR REPLACE FUNCTION queen._is_newest(p_xmin xid, p_xmax xid) RETURNS boolean
 LANGUAGE sql VOLATILE AS $$
     SELECT p_xmax = '0' OR p_xmax = p_xmin OR queen._aborted(p_xmax)

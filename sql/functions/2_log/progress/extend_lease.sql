@@ -52,10 +52,10 @@ BEGIN
                 r_cursor.consumer_group, p_unstarted);
         END IF;
         locked := locked OR r_extended.locked;
-        CONTINUE WHEN r_extended.expires_at IS NULL;
+        CONTINUE WHEN r_extended.expires_at IS NULL; -- it is locked, or no longer has the lease
         renewed := renewed + 1;
         expires_at := least(expires_at, r_extended.expires_at);
-        IF r_extended.expiries IS NOT NULL THEN
+        IF r_extended.expiries IS NOT NULL THEN -- the message was to run alone
             exclusive := queen._needs_whole_run(r_extended.expiries, r_cursor.queue_id);
         END IF;
     END LOOP;
@@ -107,6 +107,7 @@ BEGIN
         lease_timed_out = r_request.timed_out,
         stopping_lease_id = CASE WHEN r_request.stopping THEN p_lease_id ELSE c.stopping_lease_id END,
         -- Acks clear stalled_since but do not record their time, so the first extension after one starts it again.
+        -- If the cursor is still before the batch (attempt_offset), there has been no ack, and it starts with the lease.
         stalled_since = CASE WHEN r_request.timed_out IS NOT FALSE THEN coalesce(c.stalled_since,
             CASE WHEN c.committed < c.attempt_offset THEN c.lease_acquired_at ELSE clock_timestamp() END) END
     WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group

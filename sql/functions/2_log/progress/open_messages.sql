@@ -74,7 +74,7 @@ BEGIN
             WHERE x.partition_id = p_slices[i].partition_id AND x.consumer_group = r_pop.consumer_group
               AND x."offset" = p_slices[i].first_offset);
     END IF;
-    IF v_last_offsets IS NOT NULL AND r_pop.auto_ack IS NOT TRUE THEN
+    IF v_last_offsets IS NOT NULL AND r_pop.auto_ack IS NOT TRUE THEN -- v_last_offsets is NULL if no batch is new
         INSERT INTO queen.log_open_messages (partition_id, consumer_group, "offset", lease_id, due_at, leased_at,
             lease_ahead, lease_shared, token_position, worker_name)
         SELECT m.partition_id, r_pop.consumer_group, m.at, m.lease_id, v_until, p_now, r_pop.lease_ahead IS TRUE,
@@ -85,6 +85,7 @@ BEGIN
     END IF;
 
     -- Move the cursors. next_due must not stay in the past, or every pop would look for due messages.
+    -- A partition with only due messages has NULL in v_last_offsets and v_cursor_tids, so its cursor is looked up and keeps its position.
     UPDATE queen.log_consumers c
     SET committed = greatest(c.committed, v_last_offsets[i]), total_consumed = c.total_consumed + v_new_counts[i], claimed_at = p_now,
         lease_acquired_at = CASE WHEN r_pop.auto_ack IS NOT TRUE THEN p_now END,

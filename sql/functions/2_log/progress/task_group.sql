@@ -45,14 +45,22 @@ BEGIN
     RETURN EXISTS (SELECT FROM queen._owner(r_cursor.partition_id) o WHERE queen._is_task_group(o.queue_id, r_cursor.consumer_group));
 END $$;
 
--- Returns the group of a task's workers. Queue mode cannot conflate.
+-- Returns the group of a task's workers according to its definition, which can be NULL. The member conflation stands for the
+-- option one_run_per. Such a task needs the named group "tasks", because queue mode cannot conflate.
 CREATE OR REPLACE FUNCTION queen._definition_group(p_definition jsonb) RETURNS text
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT CASE WHEN p_definition -> 'conflation' = 'true' THEN 'tasks' ELSE '__QUEUE_MODE__' END
 $$;
 
--- Returns the group that runs the jobs of a queue, or NULL if the queue is no task. That is queue mode until the task is
--- defined. It also is where release 8 has unsubscribed the group tasks in favor of a consumer in queue mode.
+/*
+ * Returns the group that runs the jobs of a queue, or NULL if the queue is no task. A task that has jobs but no definition yet is
+ * run by queue mode.
+ *
+ * The result differs from _definition_group in one state, which only a database from release 8 or earlier can have: the definition
+ * has one_run_per, but the group "tasks" has no subscription. Release 8 deleted that subscription if a consumer popped without a
+ * group before any worker had popped with "tasks". That consumer has run the jobs since, so the result is queue mode until a pop
+ * subscribes "tasks" again. Later releases refuse the first pop without a group instead (_register_unless_busy).
+ */
 CREATE OR REPLACE FUNCTION queen._task_group(p_queue_id uuid) RETURNS text
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
@@ -61,6 +69,7 @@ DECLARE
             SELECT d.definition FROM queen.queue_definitions d WHERE d.tenant_id = q.tenant_id AND d.queue = q.name AND d.queue_id = q.id))
         FROM queen.queues q WHERE q.id = p_queue_id AND q.kind = 'task');
 BEGIN
+    -- The id is NULL if the group has no subscription, which is the state from release 8.
     RETURN CASE WHEN v_group = 'tasks' AND (queen._stored_subscription(p_queue_id, v_group)).id IS NULL
         THEN '__QUEUE_MODE__' ELSE v_group END;
 END $$;

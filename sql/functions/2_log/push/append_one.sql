@@ -54,7 +54,7 @@ DECLARE
     v_prefix text COLLATE "C"; -- its first 64 characters, which the index compares
     v_hash bigint; -- for the partition's index
     v_out_of_order boolean; -- the index finds it by hash and not by range; see id_index.sql
-    v_is_own boolean; -- the id needs a row in job_ids
+    v_is_own boolean; -- the id needs a row in job_ids; NULL counts as false
     v_id_hash uuid; -- for that row
 BEGIN
     -- 1. Read the queue, and decline what needs the general code.
@@ -83,6 +83,7 @@ BEGIN
         IF p_partition = 'Default' THEN
             IF NOT v_ordered OR v_spread + v_numbered > 0 THEN
                 v_nonce := v_nonce & queen._max_nonce();
+                -- The row is a _spread_queue: id, tenant_id, name, spread, numbered, ordered.
                 v_number := queen._one_number(ROW(v_queue_id, p_tenant_id, p_queue, queen._spread_width(v_spread, v_ordered),
                     v_numbered, v_ordered), p_id, p_key, p_headers, v_nonce);
                 p_partition := queen._spread_name(v_number);
@@ -120,6 +121,7 @@ BEGIN
         RETURN NULL;
     END IF;
     r_partition := r_locked.partition;
+    -- A settled row has the current head. The four variables of this query then stay NULL, which greatest and coalesce pass over.
     IF NOT r_partition.settled THEN
         SELECT s.base_offset, s.end_offset, s.created_at, s.cum_bytes INTO v_tail, v_offset, v_created_at, v_cum_bytes
         FROM queen.log_segments s WHERE s.partition_id = r_partition.id AND s.base_offset >= r_partition.log_start
@@ -191,5 +193,6 @@ BEGIN
        OR v_created_at > r_partition.last_write_at + interval '1 second' THEN
         PERFORM queen._record_head(r_partition.id, v_offset, v_created_at, v_cum_bytes);
     END IF;
+    -- The fields are partition_id, partition, at, message_id, transaction_id, created_at, is_task and referenced_partition.
     RETURN ROW(r_partition.id, r_partition.name, v_offset, v_id_base, v_id, v_created_at, v_is_task, v_referenced)::queen._appended;
 END $$;

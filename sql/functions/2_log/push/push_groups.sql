@@ -40,7 +40,7 @@ DECLARE
     v_appended queen.push_row[];
     v_rows queen.push_row[] := '{}';
 BEGIN
-    -- Create what is missing.
+    -- Create what is missing. If any partition is, the last group has no partition id.
     IF v_resolved[cardinality(v_resolved)].partition_id IS NULL THEN
         IF r_push.skip_locked THEN
             PERFORM queen._provision_unless_busy(r_push.queues, r_push.partitions, r_push.tenant_id);
@@ -67,7 +67,7 @@ BEGIN
             END IF;
         END IF;
         IF r_group.task_id IS NOT NULL THEN
-            v_task_ids := array_append(array_remove(v_task_ids, r_group.task_id), r_group.task_id);
+            v_task_ids := array_append(array_remove(v_task_ids, r_group.task_id), r_group.task_id); -- each id only once
         END IF;
         IF r_group.partition_id = v_previous_partition THEN
             v_later := array_append(v_later, r_group);
@@ -76,7 +76,7 @@ BEGIN
             v_previous_partition := r_group.partition_id;
         END IF;
     END LOOP;
-    IF v_groups IS NULL THEN
+    IF v_groups IS NULL THEN -- every group was empty or has been refused
         RETURN v_rows;
     ELSIF v_task_ids IS NOT NULL THEN
         -- A push makes an undecided queue a log, and then starts again. Timers decide nothing. Nor does a restore, which
@@ -110,7 +110,7 @@ BEGIN
         RETURN v_rows || queen._busy_id_rows(v_groups || v_later, v_own);
     END IF;
     v_rows := v_rows || v_appended;
-    FOREACH v_position IN ARRAY array_positions(v_tids, NULL) LOOP
+    FOREACH v_position IN ARRAY array_positions(v_tids, NULL) LOOP -- the groups whose partition could not be locked
         v_rows := array_append(v_rows, queen._unstored_row(v_groups[v_position].grp, 'busy'));
         v_busy_partitions := array_append(v_busy_partitions, v_groups[v_position].partition_id);
     END LOOP;

@@ -6,7 +6,23 @@ BEGIN
         r_head.oldest_live_at, r_head.head_stamp, p_at), r_head.head_offset);
 END $$;
 
--- Returns the offsets of a partition at which the cursor and the times of the messages allow a match.
+/*
+ * Returns the offsets of a partition at which the cursor and the times of the messages allow a match. The result may include too
+ * many, because _window_jobs determines the state of each. Between sets of offsets, * is the intersection and + the union.
+ *
+ * The fields of r_cursor are all NULL if the group has no cursor here. Otherwise:
+ *
+ *   committed          the last offset that the cursor has passed
+ *   next_due           NULL if no message up to committed is still open
+ *   attempt_offset     the first offset of the latest batch above the cursor; NULL once that batch is finished
+ *   attempt_end        the last offset that this batch has attempted
+ *   batch_end          the last offset of the lease; NULL without one
+ *   retry_at           the end of the back-off; NULL without one
+ *   last_error         NULL if no error is recorded
+ *   last_error_offset  the message of that error
+ *
+ * The bounds for running and retrying jobs follow _delivered_offsets, which defines those states, so they exclude no such job.
+ */
 CREATE OR REPLACE FUNCTION queen._possible_offsets(
     r_filter queen._job_filter, p_states text[], r_head queen.partition_head, r_cursor queen.log_consumers
 )
@@ -19,14 +35,17 @@ DECLARE
     v_offsets int8multirange := queen._offsets(v_low, v_high);
 BEGIN
     IF p_states <@ '{pending,running,retrying}' THEN
-        -- Without open messages (next_due), unfinished jobs lie only above the cursor.
+        -- Without open messages, unfinished jobs lie only above the cursor. With them, the CASE is NULL, which greatest ignores.
         v_low := greatest(r_head.log_start, CASE WHEN r_cursor.next_due IS NULL THEN r_cursor.committed + 1 END);
-        -- Running and retrying jobs have been delivered. If nothing above the cursor has been, they end at the cursor.
+        -- Running and retrying jobs have been delivered. They end at the cursor if no message lies above it, or if it has no
+        -- attempt, back-off or error, one of which every delivery above it leaves. Without a cursor, -1 makes the range empty.
         IF 'pending' <> ALL (p_states) AND (r_cursor.committed >= v_high
             OR num_nonnulls(r_cursor.attempt_offset, r_cursor.retry_at, r_cursor.last_error) = 0) THEN
             v_high := least(v_high, coalesce(r_cursor.committed, -1));
         ELSIF 'pending' <> ALL (p_states) THEN
-            -- Otherwise they end with the leased or last attempted batch, the last error, or the first message above the cursor.
+            -- Otherwise, above the cursor, they are the first message, whose offset is looked up because there can be gaps. In a
+            -- conflating group they are also the later ones that its delivery has covered, which end at batch_end, attempt_end or
+            -- last_error_offset. greatest ignores the NULLs, and a value that is out of date can only widen the range.
             v_high := least(v_high, greatest(r_cursor.committed, r_cursor.batch_end, r_cursor.attempt_end,
                 r_cursor.last_error_offset,
                 (SELECT m.at FROM queen._message_offsets(r_head.id, r_cursor.consumer_group,
@@ -56,7 +75,7 @@ END $$;
  * examining them.
  *
  * Bounds:    a few lookups or 20,000 open messages. A window has at most 1000 offsets, and if payloads are read, about 4 MiB
- *            beyond its first segment.
+ *            besides its largest segment or dead letter.
  */
 CREATE OR REPLACE FUNCTION queen._next_window(
     r_filter queen._job_filter,
@@ -100,10 +119,14 @@ BEGIN
             SELECT s.bytes FROM queen._segments_between(r_head.id, greatest(low, r_head.log_start), high) s
             WHERE high >= r_head.log_start
             UNION ALL
+            -- A dead letter has a copy of its message's payload. From the log start on, the segments above already account for that
+            -- size. Below it, retention has deleted them, and only the copies are left to read.
             SELECT octet_length(d.payload) FROM queen.log_dlq d
             WHERE d.partition_id = r_head.id AND d."offset" BETWEEN low AND least(high, r_head.log_start - 1)
               AND low < r_head.log_start
         ) p;
+        -- A segment is read as a whole, however few of its offsets the window has. The largest is therefore exempt from the limit.
+        -- Otherwise one segment of 5 MiB would narrow the window to a single offset, and be read again for each of its messages.
         IF r_size.bytes - r_size.largest <= 4194304 OR v_width = 1 THEN -- 4 MiB
             cost := cost + r_size.bytes / 500;
             EXIT;

@@ -20,7 +20,7 @@ DECLARE
     v_tenant uuid := queen._current_tenant();
     v_payload text := p_payload;
     v_rules jsonb;
-    v_queue_id uuid;
+    v_queue_id uuid; -- stays NULL if the queue is missing, encrypted or not yet defined by a task
     v_ordered boolean;
     v_checks_own_calls boolean;
     v_timeout text;
@@ -39,8 +39,9 @@ BEGIN
         SELECT q.id, q.ordered, q.checks_own_calls INTO v_queue_id, v_ordered, v_checks_own_calls FROM queen.queues q
         WHERE q.tenant_id = v_tenant AND q.name = p_queue AND q.deleted_at IS NULL AND NOT q.encryption_enabled AND q.records_completions;
         EXIT short_path WHEN NOT FOUND OR v_payload IS NULL;
-        -- For this Python task, an object can be both the arguments and the first of them. A client whose definition lacks the parameters,
-        -- such as one in another language, may send such an ambiguous payload.
+        -- checks_own_calls marks a Python task for which a payload can be ambiguous. For purge(filter), {"filter": {}} can be the
+        -- arguments by name, or the value of filter if its type has a member of that name. A client whose definition lacks the parameters,
+        -- such as one in another language, may send that. The general code then refuses it (2_log/push/own_calls.sql).
         IF v_checks_own_calls THEN
             EXIT short_path WHEN p_definition IS NOT NULL AND p_definition #> '{jobs,parameters}' IS NULL
                 AND queen._is_unclear_call(v_tenant, p_queue, v_payload, p_options -> 'headers');
@@ -53,7 +54,7 @@ BEGIN
             r_job := queen._add_arrival(v_queue_id, p_queue, v_payload, p_key => NULL, p_priority_base => 0, p_headers => NULL);
         END IF;
         IF r_job.reference IS NOT NULL THEN
-            NULL;
+            NULL; -- short path 1 has stored the job, so the other two are skipped
         ELSIF p_options ?| '{delayMs,deliverAt}' THEN -- short path 2: a timer
             r_job := queen._delay_one_job(v_tenant, p_queue, v_payload, p_options);
         ELSE -- short path 3: an arrival with options, or a message
@@ -64,8 +65,9 @@ BEGIN
             RETURN;
         END IF;
     END;
+    -- No short path has stored the job. v_queue_id tells whether the reason was the job or its queue.
     v_timeout := queen._limit_lock_wait();
-    IF v_queue_id IS NOT NULL THEN -- the general code, for a job that the short paths have declined
+    IF v_queue_id IS NOT NULL THEN -- the queue is ready, so the job goes directly to the general code
         v_rules := CASE WHEN p_definition IS NOT NULL THEN queen._own_rules(v_tenant, p_queue, p_options, p_definition) END;
         RETURN QUERY SELECT * FROM queen._store_jobs(v_tenant, p_queue,
             queen._parse_jobs(ARRAY[v_payload], jsonb_build_array(p_options), v_rules, p_max_jobs => 1),

@@ -30,6 +30,7 @@ BEGIN
             SELECT min(x.canceled_at) FROM queen.log_cancellations x
             WHERE x.partition_id = r_part.id AND x."offset" = p_offset AND x.consumer_group IN ('', p_group));
     END IF;
+    -- Without an outcome, all fields of r_outcome are NULL, and neither branch is taken.
     IF r_outcome.replaced_by <> p_offset AND r_job.state = 'canceled' THEN
         -- The outcome is that of another message. The times are equal after _cancel_expired.
         RETURN CASE WHEN r_job.finished_at = r_job.expires_at THEN queen._as_expired(r_job) ELSE r_job END;
@@ -149,7 +150,8 @@ BEGIN
         r_job.partition := r_part.name;
         r_job.partition_id := p_partition_id;
         r_job."offset" := nullif(p_offset, -1);
-        -- After a seek back to the message that replaced this one, its output is that of a later run.
+        -- The output is that of the job's own message, or of the one that replaced it. There is none (NULL) for an unknown job, or
+        -- after a seek back to the message that replaced this one, whose output is then that of a later run.
         v_source := CASE WHEN r_job.state = 'unknown' THEN NULL WHEN r_job.replaced_by IS NULL THEN p_offset
             WHEN NOT EXISTS (SELECT FROM queen._outcome_at(p_partition_id, v_group, p_offset) o WHERE o."offset" < r_job.replaced_by)
             THEN r_job.replaced_by END;

@@ -13,7 +13,7 @@ CREATE OR REPLACE FUNCTION queen._message_options(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_headers jsonb := p_headers;
-    v_unmet text[] := '{}'; -- the rules that the message cannot meet
+    v_unmet text[] := '{}'; -- the rules that the message cannot meet; the first one selects the error
     v_options jsonb;
 BEGIN
     -- Only the jobs without a key in an unordered queue can have a priority.
@@ -196,7 +196,8 @@ BEGIN
     r_job.timer_key := r_new.timer_key;
     SELECT * INTO r_stored FROM queen._store_jobs(r_new.tenant_id, r_new.queue, ARRAY[r_job], p_in_transaction, p_sealed,
         r_new.producer_sub, p_finds_canceling => false, p_awaits_keys => false);
-    -- The result leads to a stored message, to another timer, or to this timer.
+    -- The result leads to a stored message (r_timer then has NULL fields), to another timer, or to this timer. Each case returns a
+    -- timer_result_row: status, queue, timer_key, transaction_id, message_id, deliver_at.
     r_timer := (queen._find_job(r_new.tenant_id, queen._parse_reference(r_stored.reference))).timer;
     IF r_timer.timer_key IS NULL THEN
         -- The reference of this timer must lead to the message that it repeats. _record_places takes the result of a push, so

@@ -63,6 +63,7 @@ BEGIN
                 CONTINUE WHEN p_accepted_at IS NOT NULL; -- it is too late to refuse the group, so it is pushed as it is
                 RAISE;
             END;
+            -- The array is created with the first such group, so that the result stays NULL if there is none.
             v_groups := coalesce(v_groups, array_fill(NULL::queen._ruled_group, ARRAY[cardinality(r_push.queues)]));
             v_groups[v_grp] := r_group;
         END LOOP;
@@ -135,7 +136,7 @@ BEGIN
             r_row.items := r_row.items || r_job.item;
             r_row.frames := r_row.frames + 1;
             CONTINUE;
-        ELSIF r_row.status IS NOT NULL THEN
+        ELSIF r_row.status IS NOT NULL THEN -- it is NULL only before the first job
             v_rows := array_append(v_rows, r_row);
         END IF;
         -- Begin a new row. The offset -1 stands for a job that is still a timer.
@@ -190,6 +191,7 @@ DECLARE
     v_to integer := 0;
     v_only_group text;
 BEGIN
+    -- The usual call has neither jobs nor a message for a single consumer group, and is one plain push.
     IF p_groups IS NULL AND (strpos(array_to_string(p_headers, ''), '"regent-for-group"') > 0) IS NOT TRUE THEN
         RETURN queen._push(r_push, p_payloads, p_ids, p_keys, p_trace_ids, p_producer_subs, p_headers);
     END IF;
@@ -230,6 +232,7 @@ BEGIN
             r_group.jobs := v_jobs;
             v_rows := v_rows || queen._push_ruled_group(r_push.tenant_id, v_grp - 1, r_group, r_push.skip_locked);
         END IF;
+        -- Restrict the message to its consumer group if it has been stored. A timer has the offset -1.
         IF v_only_group IS NOT NULL THEN
             PERFORM queen._restrict_loaded(u, v_only_group) FROM unnest(v_rows) u
             WHERE u.grp = v_grp - 1 AND u.status = 'queued' AND u.base_offset >= 0;

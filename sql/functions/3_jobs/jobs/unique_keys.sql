@@ -39,6 +39,7 @@ BEGIN
         WHERE d.tenant_id = p_tenant_id AND d.queue = r_ref.queue AND d.expires_at IS NULL
           AND (queen._stored_subscription(d.queue_id, queen._definition_group(d.definition))).id IS NOT NULL
           AND queen._id_at(p.id, 0, r_ref."offset") = r_ref.transaction_id COLLATE "C";
+        -- Without a row the state is NULL, so this test fails, and the full status decides.
         IF r_job.state NOT IN ('discarded', 'redriven', 'unknown') THEN
             RETURN queen._job_word(r_job.state);
         END IF;
@@ -101,6 +102,7 @@ CREATE OR REPLACE FUNCTION queen._key_holder(k queen.unique_keys, p_skips_job bo
     OUT reference text, OUT state text)
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
+    -- Try the row's job, and then its predecessor. An element is NULL if it is left out or the row has none.
     FOREACH reference IN ARRAY ARRAY[CASE WHEN NOT p_skips_job THEN k.reference END,
         CASE WHEN NOT p_skips_predecessor THEN k.predecessor END] LOOP
         CONTINUE WHEN reference IS NULL;
@@ -157,6 +159,7 @@ DECLARE
     v_reference text;
 BEGIN
     -- One statement reads the keys and the states of their jobs, so that both are from the same snapshot.
+    -- v_reference is the job in the key's row, and reference is the rival. Both are NULL if the key has no row.
     FOR key, v_reference, reference, state, is_predecessor, is_own IN
         SELECT u.key, k.* FROM (SELECT DISTINCT unnest(p_keys) COLLATE "C") u (key) LEFT JOIN LATERAL (
             SELECT x.reference, h.*, h.reference = x.reference AND x.taken_by = pg_current_xact_id_if_assigned() AS is_own

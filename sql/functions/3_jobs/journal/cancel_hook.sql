@@ -186,7 +186,7 @@ BEGIN
     RETURN true;
 END $$;
 
--- Reports whether a job has a lease that has not expired.
+-- Reports whether a job has a lease that has not expired. Without a lease, batch_end is NULL, and IS TRUE makes the result false.
 CREATE OR REPLACE FUNCTION queen._has_live_lease(r_status queen.job_row_v2) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
@@ -210,6 +210,7 @@ DECLARE
     v_reference text := r_hook_entry.value::json #>> '{}';
     r_hook queen.job_row_v2;
 BEGIN
+    -- If the task has no hook, the fields of r_hook stay NULL, and the cancellation ends below.
     IF queen._has_hook(r_queue, '.on_cancel') THEN
         v_reference := coalesce(v_reference, queen._enqueue_cancel_hook(r_check, r_status, r_queue));
         r_hook := queen._job_status(r_queue.tenant_id, v_reference, p_group => NULL);

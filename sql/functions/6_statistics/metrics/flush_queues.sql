@@ -1,7 +1,11 @@
 /*
  * Adds one server's queue counters to the rows for a minute, or to idle_minutes, and returns the number of queues.
- * push_difference is how many more pushes it has counted than the server reported; see push_counts.sql.
  * Counters of removed queues and partitions are discarded. Not idempotent.
+ *
+ * A server does not see the pushes that are made through SQL, as in an application's transaction. The statistics refresh finds them
+ * in the offsets, and keeps its total in push_counts.stored. A flush adds what the metrics lack of that total, even for queues that
+ * the server does not report. push_difference is how many more pushes it has counted than the server reported. It is negative if the
+ * server reports pushes that an earlier flush has already taken from that total.
  *
  * Locks:     the queues, then push_counts, then the rows of the minute, all by queue id.
  * Isolation: READ COMMITTED.
@@ -22,8 +26,8 @@ DECLARE
     v_minute integer := date_part('epoch', p_bucket_time - queen._bucket(p_bucket_time, 60)) / 60; -- the minute of the hour, from 0 to 59
     -- The queues in which the statistics refresh has seen pushes that the metrics lack.
     v_uncounted uuid[] := ARRAY(SELECT c.queue_id FROM queen.push_counts c WHERE c.stored > c.counted);
-    r_differences queen.queue_lag_metrics[];
-    r_counters queen.queue_lag_metrics[];
+    r_differences queen.queue_lag_metrics[]; -- the corrections to the numbers of pushed messages
+    r_counters queen.queue_lag_metrics[]; -- the server's counters for the busy queues
 BEGIN
     -- An entry identifies its queue by name or by a partition id.
     v_ids := ARRAY(
@@ -43,6 +47,7 @@ BEGIN
             sum(e.ack_requests) AS ack_requests, sum(e.ack_success) AS ack_success, sum(e.ack_failed) AS ack_failed,
             sum(e.conflated) AS conflated, sum(e.lag_ms) AS lag_ms, sum(e.lag_count) AS lag_count,
             max(e.max_lag_ms) AS max_lag_ms, sum(e.parked) AS parked
+        -- The first list gives the JSON members their types. The second repeats them only to name the column after them, ord.
         FROM ROWS FROM (jsonb_to_recordset(p_queues) AS (push_requests bigint, push_messages bigint,
             pop_messages bigint, pop_empty bigint, transactions bigint, ack_requests bigint, ack_success bigint,
             ack_failed bigint, conflated bigint, lag_ms double precision, lag_count bigint, max_lag_ms bigint,
@@ -70,12 +75,14 @@ BEGIN
         ON CONFLICT ON CONSTRAINT idle_minutes_pkey DO UPDATE
         SET empty_pops[v_minute] = coalesce(i.empty_pops[v_minute], 0) + excluded.empty_pops[v_minute],
             parked[v_minute] = coalesce(i.parked[v_minute], 0) + excluded.parked[v_minute]
-        -- The row has one number of partitions, so a minute with another number is stored like a busy one.
+        -- partition_count is part of the key, so this always holds. A minute with another number of partitions gets another row.
         WHERE i.partition_count = excluded.partition_count
         RETURNING i.queue_id
     ), busy AS (
+        -- The other queues, which get a row for the minute in queue_lag_metrics.
         SELECT * FROM living l WHERE l.queue_id NOT IN (SELECT i.queue_id FROM idle i)
     ), parked AS (
+        -- Their waiting pops are also stored for each server.
         INSERT INTO queen.queue_parked_replica AS r (bucket_time, queue_id, hostname, worker_id, parked_count)
         SELECT p_bucket_time, b.queue_id, p_hostname, p_worker_id, b.parked
         FROM busy b WHERE b.parked > 0
@@ -84,10 +91,16 @@ BEGIN
             + excluded.parked_count
     )
     SELECT count(*), ARRAY(
-        SELECT ROW(p_bucket_time, b.queue_id, b.pop_messages, b.push_requests, b.push_messages, b.pop_empty, b.transactions,
-            b.ack_requests, b.ack_success, b.ack_failed, b.conflated, /* avg_lag_ms */ b.lag_ms / nullif(b.lag_count, 0),
-            b.max_lag_ms, b.lag_count, b.parked, /* partitions_created */ 0, /* partitions_deleted */ 0,
-            b.partitions)::queen.queue_lag_metrics
+        -- The values are in the order of the columns of queue_lag_metrics, which the comments name.
+        SELECT ROW(p_bucket_time, b.queue_id, -- bucket_time, queue_id
+            b.pop_messages, b.push_requests, b.push_messages, -- pop_count, push_request_count, push_message_count
+            b.pop_empty, b.transactions, -- pop_empty_count, transaction_count
+            b.ack_requests, b.ack_success, b.ack_failed, -- ack_request_count, ack_success_count, ack_failed_count
+            b.conflated, -- conflated_count
+            b.lag_ms / nullif(b.lag_count, 0), b.max_lag_ms, b.lag_count, -- avg_lag_ms, max_lag_ms, lag_count
+            b.parked, -- parked_count
+            0, 0, b.partitions -- partitions_created, partitions_deleted, partition_count
+        )::queen.queue_lag_metrics
         FROM busy b)
     INTO written, r_counters FROM living;
     r_differences := queen._add_reported_pushes(r_counters, v_uncounted);

@@ -1,3 +1,6 @@
+-- These functions count the jobs that end without having run to a result. Retention reports those that it deletes with
+-- _record_deleted_jobs. The statistics refresh counts the canceled and expired ones with the other functions, as follows.
+--
 -- A job that is canceled or has expired has ended, but it gets its outcome only when a pop passes it. Without a worker or
 -- during a pause, that can be days later. The refresh therefore counts such jobs as soon as it finds them, and keeps their
 -- number in task_endings, so that their outcomes do not count again.
@@ -11,7 +14,10 @@
 /*
  * Records the jobs of a task that retention is about to delete although they are waiting. A leased one can still complete.
  *
- * r_cuts has an element for each partition: retention deletes from its first_offset to before its boundary.
+ * Such a job never gets an outcome, so their number is recorded as an event of the task, which the next refresh adds to task_history.
+ *
+ * r_cuts has an element for each of p_partition_ids: retention deletes from its first_offset to before its boundary, and unread counts
+ * the messages in that range that some group has not finished.
  *
  * Bounds:    the open messages, cancellations, dead letters and outcomes of each cut that has unread messages.
  */
@@ -20,15 +26,18 @@ CREATE OR REPLACE FUNCTION queen._record_deleted_jobs(
 ) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_group text := queen._task_group(p_queue_id);
+    v_group text := queen._task_group(p_queue_id); -- NULL if the queue is no task
 BEGIN
+    -- unnest expands each cut into its fields, so x has the partition's id and then first_offset, boundary, unread and the others.
+    -- If the queue is no task, the test of v_group leaves no rows, and _states is never called.
     PERFORM queen._record_task_event(p_queue_id, 'deleted', sum(queen._count_offsets(s.offsets))::bigint)
     FROM (SELECT * FROM unnest(p_partition_ids, r_cuts) x (id) WHERE x.unread > 0 AND v_group IS NOT NULL OFFSET 0) u,
         queen._states(u.id, v_group, u.first_offset, u.boundary - 1, clock_timestamp()) s
     WHERE s.state IN ('pending', 'retrying');
 END $$;
 
--- Returns the outcomes with one of the given states that belong to the group of a task, by partition. The function is inlined.
+-- Returns the outcomes with one of the given states that belong to the group of a task, by partition. times has the time of each
+-- outcome, and delay is the queue's delayedProcessing. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._task_outcomes(r_rows queen.ended_attempts[], p_states text[])
 RETURNS TABLE (
     queue_id uuid, tenant_id uuid, ordered boolean, delay interval, partition_id uuid, outcomes queen._job_outcome[], times timestamptz[]
@@ -38,10 +47,11 @@ LANGUAGE sql STABLE AS $$
     FROM (
         SELECT o.partition_id, o.consumer_group, array_agg(o) AS outcomes, array_agg(r.ended_at) AS times
         FROM unnest(r_rows) r, unnest(r.outcomes) o
-        -- The first outcome decides for its row.
+        -- All outcomes in a row of ended_attempts have the same state (see _record_outcomes), so only the first is tested.
         WHERE r.outcomes[1].state = ANY (p_states)
         GROUP BY o.partition_id, o.consumer_group
     ) g
+    -- The partition's queue. There is no row, which drops the outcomes, unless it is a task and they are of its workers' group.
     CROSS JOIN LATERAL (
         SELECT q.id, q.tenant_id, q.ordered, make_interval(secs => greatest(q.delayed_processing, 0)) FROM queen.queues q
         WHERE q.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = g.partition_id)
@@ -70,7 +80,8 @@ BEGIN
     ) outcome
     CROSS JOIN LATERAL (
         -- An outcome covers a run of offsets, and does not tell expired jobs from canceled ones. A job has expired if its time had
-        -- come, it had no attempt (attempts describes only the first job of the run), and nobody canceled it.
+        -- come, it had no attempt, and nobody canceled it. attempts describes only the first job of the run. A later one counts as not
+        -- attempted, because a pop leases a job with an expiry only as the first of a batch, except with conflation (see _started).
         SELECT count(*) AS jobs FROM queen.log_cancellations k
         WHERE k.partition_id = batch.partition_id AND k."offset" BETWEEN outcome.first_offset AND outcome.last_offset
           AND k.expires_at <= outcome.ended_at
@@ -112,6 +123,8 @@ BEGIN
         -- early are the jobs that were counted before and still lack an outcome. jobs are the new ones: the outcomes beyond those
         -- counted early, and the jobs found beyond early. If 10 were counted early, 4 have been passed and 9 are found, early is 6
         -- and jobs is 0 + 3.
+        -- Either side of the join can be missing, and least and greatest ignore its NULLs. Without e, nothing was counted before: early
+        -- is 0, and all jobs found are new. Without f, the task has no exact count in this refresh, and only its outcomes can add jobs.
         SELECT queue_id, ending, coalesce(f.unpassed, e.unpassed) AS unpassed, greatest(r.early, f.unpassed) AS counted_early,
             greatest(e.passed - e.counted_early, 0) + greatest(f.unpassed - r.early, 0) AS jobs
         FROM queen.task_endings e FULL JOIN found f USING (queue_id, ending)
