@@ -43,7 +43,11 @@ var childScenarios = []stepScenario{
 			calls = append(calls, spawn("plain", names[i], fmt.Sprint("=", i)), resultOf(names[i]))
 		}
 		j.replace(calls...)
-		j.enqueue().ends("completed")
+		j.enqueue()
+		for i, name := range names { // the limit on a wait is meant for one turn
+			j.reaches(fmt.Sprintf(`%s="=%d"`, name, i))
+		}
+		j.ends("completed")
 		requests := 0
 		for i, name := range names {
 			require.Contains(c, j.lastRun(), fmt.Sprintf(`%s="=%d"`, name, i))
