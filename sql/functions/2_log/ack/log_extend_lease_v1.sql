@@ -10,11 +10,13 @@ SET search_path = queen, pg_catalog, pg_temp
 AS $$
 DECLARE
     r_request queen._extension_request;
+    r_out queen.lease_row; -- filled by name, so that the view can gain columns
 BEGIN
     PERFORM queen._require_read_committed();
     r_request.tenant_id := queen._tenant(p_tenant_id);
     r_request.seconds := p_seconds;
-    RETURN QUERY SELECT e.renewed, e.expires_at FROM queen._extend_lease(r_request, p_lease_id) e;
+    SELECT e.renewed, e.expires_at INTO r_out.renewed, r_out.expires_at FROM queen._extend_lease(r_request, p_lease_id) e;
+    RETURN NEXT r_out;
 END $$;
 COMMENT ON FUNCTION queen.log_extend_lease_v1(text, integer, uuid) IS
 'Extends an active lease to at least p_seconds from now. Returns the number of partitions and the earliest expiry.';
