@@ -193,7 +193,7 @@ func (env *sagaEnvironment) run(sagas []*saga) {
 		env.replaceWorker(map[string]syscall.Signal{"stop": syscall.SIGTERM, "kill": syscall.SIGKILL}[name], event)
 	}
 	var others errgroup.Group
-	others.SetLimit(40)
+	others.SetLimit(12) // with more, a Python worker on a busy machine is too slow for the timeouts of the sagas
 	for _, s := range sagas {
 		if s.ending.interruption == "" {
 			others.Go(func() error { s.run(); return nil })
