@@ -59,6 +59,9 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._cancel_arrival(r_arrival queen.arrivals, p_group text) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
+    IF '' = ANY (r_arrival.canceled_for) THEN -- it is canceled for all groups already
+        RETURN true;
+    END IF;
     PERFORM queen._check_cancelable(r_arrival.queue_id, p_partition_id => NULL, p_group => p_group);
     UPDATE queen.arrivals a
     -- Add the group once. '' stands for all groups.
